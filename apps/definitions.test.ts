@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { stackEnvironment } from "../cli/pulumi/stack";
 import { testApp, testName } from "../cli/verify/test-app";
@@ -23,12 +23,12 @@ function declare(definition: string, first = "one", second = first): void {
   checkDefinitions({ ...stackEnvironment("workloads"), apps: { [first]: one, [second]: one } });
 }
 
-test.each(files)("%s can be declared unchanged", (file) => declare(file));
+it.each(files)("%s can be declared unchanged", (file) => declare(file));
 
 /** The settings with `drover:internalAuth` and no exceptions. */
 const confinement = { confine_tasks: true, unconfined: [], volume_users: [] };
 
-test.each<[string, Record<string, unknown>]>([
+it.each<[string, Record<string, unknown>]>([
   ...files.map((file): [string, Record<string, unknown>] => [file, parse(readFileSync(file, "utf8"), { merge: true })]),
   [
     "the app of `drover verify`",
@@ -45,18 +45,18 @@ test.each<[string, Record<string, unknown>]>([
   }
 });
 
-test("rejects a file that is not a definition, naming the key, file and path", () => {
+it("rejects a file that is not a definition, naming the key, file and path", () => {
   expect(() => declare("package.json")).toThrow(
     'drover:apps.one.definition: "package.json" is invalid; package.json:1: expected',
   );
 });
 
-test.each(["apps/demo-nginx/app.json", "apps/kafka/group.json", "apps/chronos-jobs/nightly-script.json"])(
+it.each(["apps/demo-nginx/app.json", "apps/kafka/group.json", "apps/chronos-jobs/nightly-script.json"])(
   "rejects %s under two keys",
   (file) => expect(() => declare(file, "one", "two")).toThrow("is already declared by drover:apps.one"),
 );
 
-test("the pod is valid for Marathon, and declaring it points to /v2/pods", () => {
+it("the pod is valid for Marathon, and declaring it points to /v2/pods", () => {
   expect(putGroup(empty, { pods: [JSON.parse(readFileSync(pod, "utf8"))] }).specs.size).toBe(1);
   expect(() => declare(pod)).toThrow("/v2/pods");
 });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { booleanFlag, choiceFlag, integerFlag, parseFlags, requiredFlag, textFlag } from "./flags";
 
 const table = {
@@ -13,7 +13,7 @@ const table = {
 };
 const parse = (environment: Record<string, string>) => parseFlags(table, environment, { prefix: "MESOS_" });
 
-test("parses values, applies defaults and ignores variables without the prefix", () => {
+it("parses values, applies defaults and ignores variables without the prefix", () => {
   const { values, texts } = parse({ MESOS_ZK: "zk://a/b", MESOS_PORT: "5051", PATH: "/bin" });
   expect(values).toEqual({
     zk: "zk://a/b",
@@ -24,12 +24,12 @@ test("parses values, applies defaults and ignores variables without the prefix",
   expect(texts.port).toBe("5051");
 });
 
-test("disables a boolean flag with false or with the negated name", () => {
+it("disables a boolean flag with false or with the negated name", () => {
   expect(parse({ MESOS_ZK: "x", MESOS_HOSTNAME_LOOKUP: "false" }).values.hostname_lookup).toBe(false);
   expect(parse({ MESOS_ZK: "x", MESOS_NO_HOSTNAME_LOOKUP: "" }).values.hostname_lookup).toBe(false);
 });
 
-test("reports all errors at once and suggests the nearest name for an unknown variable", () => {
+it("reports all errors at once and suggests the nearest name for an unknown variable", () => {
   expect(() => parse({ MESOS_PORTS: "1", MESOS_PORT: "0", MESOS_REGISTRY: "disk" })).toThrow(
     [
       "MESOS_PORTS is not a known flag; did you mean MESOS_PORT?",
@@ -40,7 +40,7 @@ test("reports all errors at once and suggests the nearest name for an unknown va
   );
 });
 
-test("reads a value from a file:// URL", () => {
+it("reads a value from a file:// URL", () => {
   const folder = mkdtempSync(join(tmpdir(), "flags-"));
   writeFileSync(join(folder, "zk"), "zk://a:1/b\n");
   expect(parse({ MESOS_ZK: `file://${folder}/zk` }).values.zk).toBe("zk://a:1/b");

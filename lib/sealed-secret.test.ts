@@ -1,8 +1,8 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { keyRing, seal, unseal } from "./sealed-secret";
 
-test("sealing is deterministic, and only the same key unseals", () => {
+it("sealing is deterministic, and only the same key unseals", () => {
   fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), fc.string(), (value, key) => {
       const sealed = seal(key, value);
@@ -13,7 +13,7 @@ test("sealing is deterministic, and only the same key unseals", () => {
   );
 });
 
-test("a key ring seals with its first key and unseals with any", () => {
+it("a key ring seals with its first key and unseals with any", () => {
   const [first, second] = ["a".repeat(64), "b".repeat(64)];
   const ring = keyRing([first, second]);
   expect(seal(ring, "value")).toBe(seal(first, "value"));
@@ -21,7 +21,7 @@ test("a key ring seals with its first key and unseals with any", () => {
   expect(unseal("a", seal("a,long text", "value"))).toBeUndefined();
 });
 
-test.each(["sealed:", "sealed:AAAA", `${seal("key", "value")}AAAA`, seal("key", "value").slice(0, -4)])(
+it.each(["sealed:", "sealed:AAAA", `${seal("key", "value")}AAAA`, seal("key", "value").slice(0, -4)])(
   "does not unseal the corrupt value %s",
   (text) => expect(unseal("key", text)).toBeUndefined(),
 );

@@ -3,7 +3,7 @@ import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { freePort } from "@drover/lib/test/port";
 import { checkMetrics, scrape, scrapeCollector } from "@drover/lib/test/promtool";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { createCertificateAuthority, issueServerCertificate } from "../plugins/drover/pki/certificates";
 import { backupMetrics } from "../services/backup/metrics";
 import { statusOf } from "../services/backup/record";
@@ -17,11 +17,11 @@ import { RecordSet } from "../services/mesos-dns/record-set";
 
 const log = createLogger("test", "silent");
 
-test("promtool rejects a gauge that is named like a counter", async () => {
+it("promtool rejects a gauge that is named like a counter", async () => {
   await expect(checkMetrics("# HELP a_total A.\n# TYPE a_total gauge\na_total 1\n")).rejects.toThrow("_total");
 });
 
-test("the route controller keeps its metric names, and reports its default certificate", async () => {
+it("the route controller keeps its metric names, and reports its default certificate", async () => {
   const { serverCertificate: certificate } = await issueServerCertificate(
     await createCertificateAuthority("test"),
     "cluster.example",
@@ -48,7 +48,7 @@ test("the route controller keeps its metric names, and reports its default certi
   });
 });
 
-test("mesos-dns counts its responses by code", async () => {
+it("mesos-dns counts its responses by code", async () => {
   const zone = { records: new RecordSet(), serial: 1_900_000_000 };
   zone.records.addAddress("web.marathon.mesos.", "10.0.0.20");
   const server = new DnsServer(parseConfig({ masters: ["master:5050"], externalon: false }), () => zone, log);
@@ -66,7 +66,7 @@ test("mesos-dns counts its responses by code", async () => {
   });
 });
 
-test("the backup service reports an overdue backup and the last good one", async () => {
+it("the backup service reports an overdue backup and the last good one", async () => {
   const createdAt = "2030-01-01T02:00:00.000Z";
   const record = { repository: "/r", since: createdAt, last: { id: "b1", createdAt, seconds: 60 } };
   const status = statusOf(record, "0 2 * * *", false, Date.parse("2030-01-03T00:00:00Z"));

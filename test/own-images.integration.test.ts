@@ -9,7 +9,7 @@ import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
 import { hashSync } from "bcryptjs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { archiveOf } from "../plugins/drover/machine-config/archive";
 import { TestExecutors } from "../services/mesos/executors/test/test-executors";
 import { registryLogin } from "../templates/azure/registry-login";
@@ -120,12 +120,12 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-test("a slave starts one of Drover's images that it has not fetched in advance", async () => {
+it("a slave starts one of Drover's images that it has not fetched in advance", async () => {
   await launch("earlier", await pushed("drover/registry:0123456789ab"));
   await executors.reached("earlier", "TASK_RUNNING");
 });
 
-test("it does so after its token has expired, and the task does not get the new one", async () => {
+it("it does so after its token has expired, and the task does not get the new one", async () => {
   expireToken("second-token");
   await launch("later", await pushed("drover/chronos:0123456789ab"));
   const { data = "" } = await executors.reached("later", "TASK_RUNNING");
@@ -134,12 +134,12 @@ test("it does so after its token has expired, and the task does not get the new 
   expect(readdirSync(executors.sandbox("later"))).not.toContain(".docker");
 });
 
-test("tasks cannot use the machine's login for other images in that registry", async () => {
+it("tasks cannot use the machine's login for other images in that registry", async () => {
   await launch("other", await pushed("drover-team/private:1"));
   expect((await executors.reached("other", "TASK_FAILED")).message).toMatch(denied);
 });
 
-test("a machine fetches its images with the login in its new configuration", async () => {
+it("a machine fetches its images with the login in its new configuration", async () => {
   const image = await pushed("drover/volumes:0123456789ab");
   const fetchImages = async (files: MachineFile[]) => {
     const folder = mkdtempSync(join(root, "config-"));

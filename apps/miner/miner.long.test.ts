@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { TestMesos } from "@drover/lib/test/mesos";
 import { ServerProcess } from "@drover/lib/test/server-process";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { bundle } from "../../cli/images/bundle";
 import type { State } from "./state";
 
@@ -48,7 +48,7 @@ function moreSharesThan(count: number): Promise<{ shares: number }> {
   );
 }
 
-test("the pool and miners survive master and framework restarts, and are relaunched when the pool dies", async () => {
+it("the pool and miners survive master and framework restarts, and are relaunched when the pool dies", async () => {
   // The state of a framework that exited before Mesos received its first launch.
   const pool = { taskId: "pool-never-launched", agentId: "none", host: "127.0.0.1", ports: [1, 2] };
   writeFileSync(stateFile(), JSON.stringify({ pool } satisfies State));

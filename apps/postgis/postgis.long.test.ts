@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { docker, testNetwork } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 
 const image = "drover-test/postgis";
 const name = `drover-test-postgis-${process.pid}`;
@@ -34,7 +34,7 @@ const query = (password: string, sql: string) => client(password, "psql", "-Atc"
 const waitForQuery = (password: string) =>
   waitFor("the database", () => query(password, "SELECT ST_AsText(ST_Point(1, 2))"), 30_000);
 
-test("uses the configured password, or generates a readable one, and applies password changes", async () => {
+it("uses the configured password, or generates a readable one, and applies password changes", async () => {
   await start();
   const read = () => docker("exec", name, "cat", "/var/lib/postgresql/data/password");
   const first = await waitFor("a password", read, 30_000);
@@ -50,7 +50,7 @@ test("uses the configured password, or generates a readable one, and applies pas
   expect(await read()).toBe(second);
 }, 120_000);
 
-test("the backup job's dump restores a dropped table", async () => {
+it("the backup job's dump restores a dropped table", async () => {
   const { command } = JSON.parse(readFileSync(join(__dirname, "../chronos-jobs/postgis-backup.json"), "utf8"));
   const password = await docker("exec", name, "cat", "/var/lib/postgresql/data/password");
   await query(password, "CREATE TABLE places AS SELECT ST_Point(1, 2) AS at");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { docker, testNetwork } from "@drover/lib/test/image";
 import { freePort } from "@drover/lib/test/port";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 
 const image = "drover-test/sinatra";
 const folder = mkdtempSync(join(tmpdir(), "sinatra-test-"));
@@ -52,7 +52,7 @@ const page = (text: string) =>
     20_000,
   );
 
-test("the branch's newest commit is served after each start", async () => {
+it("the branch's newest commit is served after each start", async () => {
   expect(await page("Hello from Sinatra")).toBe(true);
   const app = join(repository, "app.rb");
   writeFileSync(app, readFileSync(app, "utf8").replace("Hello", "News"));

@@ -1,9 +1,9 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { storageVariables } from "./password";
 
 afterEach(() => void vi.unstubAllEnvs());
 
-test("the repository's own credentials outrank the file's, and never use the state's session token", () => {
+it("the repository's own credentials outrank the file's, and never use the state's session token", () => {
   vi.stubEnv("AWS_SESSION_TOKEN", "of the state's key");
   vi.stubEnv("DROVER_BACKUP_PASSWORD", "no variable for restic");
   expect(storageVariables()).toEqual({});

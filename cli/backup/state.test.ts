@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { readStateCopy } from "@drover/lib/backup/state-copy";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { replaceFile } from "../host/files";
 import { root } from "../host/paths";
 import { exportState } from "../pulumi/deployment";
@@ -17,7 +17,7 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 const fileAt = (step: number) => `config:\n  drover:cloud: docker\n  drover:rotation: "${step}"\n`;
 
-test.each([
+it.each([
   [1, "the cluster's copy"],
   [3, fileAt(3)],
 ])("with step 3 of a rotation in the state and step %d in the file, a backup gets %j", async (step, expected) => {

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { openBackupAt } from "../backup/repository";
 import { resolveEnvironment } from "../command-line";
 import { addRecover } from "./recover";
@@ -7,7 +7,7 @@ import { addRecover } from "./recover";
 vi.mock("../backup/repository", () => ({ addRepositoryOptions: (command: Command) => command, openBackupAt: vi.fn() }));
 afterEach(() => void vi.unstubAllEnvs());
 
-test.each([
+it.each([
   [[], undefined, ""],
   [["-e", "lost"], "other", "lost"],
   [["lost"], "other", "lost"],

@@ -1,9 +1,9 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { canonicalS3Url } from "./s3-url";
 
 const server = "s3://state/shop?endpoint=https://s3.example.org";
 
-test.each([
+it.each([
   [`${server}&use_path_style=true`, `${server}&s3ForcePathStyle=true`],
   [`${server}&force_path_style=true&awssdk=v2`, `${server}&s3ForcePathStyle=true&awssdk=v1`],
   [`${server}&forcePathStyle&disable_https=true`, `${server}&s3ForcePathStyle=true&disableSSL=true`],
@@ -17,7 +17,7 @@ test.each([
   expect(canonicalS3Url(expected)).toBe(expected);
 });
 
-test.each([
+it.each([
   "s3://state/shop",
   "s3://state?region=eu-west-1&awssdk=v2&profile=ops",
   server,

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { SavedState } from "@drover/lib/backup/contents";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { collectProject } from "../backup/project-files";
 import { root } from "../host/paths";
 import { createProject, stockProgram } from "../init/project";
@@ -84,7 +84,7 @@ afterEach(() => {
   rmSync(home, { recursive: true });
 });
 
-test("an empty folder gets every file that the environment refers to, and those in git, but no other", async () => {
+it("an empty folder gets every file that the environment refers to, and those in git, but no other", async () => {
   write({ "README.md": "tracked", "openrc.sh": "credentials", ".drover/passphrase": "secret" });
   write({ "Pulumi.yaml": `${read("Pulumi.yaml")}backend:\n  url: s3://state/shop\ndroverProjectId: one\n` });
   for (const args of [
@@ -103,7 +103,7 @@ test("an empty folder gets every file that the environment refers to, and those 
   expect(planFiles("shop", saved, true)).toEqual([]);
 });
 
-test("present files stay, except the environment's file and the program of init, which are kept as copies", async () => {
+it("present files stay, except the environment's file and the program of init, which are kept as copies", async () => {
   const saved = await lose();
   createProject(root);
   write({ "stacks/Pulumi.shop.yaml": "config: {}\n", "site/index.html": "newer", "../certs/ca.pem": "another" });
@@ -115,20 +115,20 @@ test("present files stay, except the environment's file and the program of init,
   expect(read(".drover/recovered/certs/ca.pem")).toBe("a certificate");
 });
 
-test("the environment's file stays when the state is newer than the backup", async () => {
+it("the environment's file stays when the state is newer than the backup", async () => {
   const saved = await lose();
   write({ "stacks/Pulumi.shop.yaml": "config: {}\n" });
   await recover(saved, false);
   expect(read("stacks/Pulumi.shop.yaml")).toBe("config: {}\n");
 });
 
-test("a backend from a variable is recovered without its password", async () => {
+it("a backend from a variable is recovered without its password", async () => {
   vi.stubEnv("PULUMI_BACKEND_URL", "postgres://ada:secret@db.example.org/state?password=secret&table=shop");
   await recover(await lose());
   expect(read("Pulumi.yaml")).toContain("url: postgres://ada@db.example.org/state?table=shop");
 });
 
-test("package.json keeps the installed Drover, and gets the project's other settings back", async () => {
+it("package.json keeps the installed Drover, and gets the project's other settings back", async () => {
   write({
     "package.json": JSON.stringify({ name: "shop", type: "module", dependencies: { drover: "file:lost.tgz" } }),
   });
@@ -142,13 +142,13 @@ test("package.json keeps the installed Drover, and gets the project's other sett
   });
 });
 
-test("a backup of an earlier release gets a new project around its environment file", async () => {
+it("a backup of an earlier release gets a new project around its environment file", async () => {
   await recover({ ...(await lose()), project: undefined });
   expect(readdirSync(root).sort()).toEqual([".gitignore", "Pulumi.yaml", "index.ts", "stacks", "tsconfig.json"]);
   expect(read("stacks/Pulumi.shop.yaml")).toBe(environmentFile);
 });
 
-test("files that are missing or too large are reported, and the others are saved", async () => {
+it("files that are missing or too large are reported, and the others are saved", async () => {
   rmSync(join(home, "certs"), { recursive: true });
   truncateSync(join(root, "apps/web/bin/start"), 65 * 1024 ** 2);
   const { files, omitted } = await collectProject("shop");

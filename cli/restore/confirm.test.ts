@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { isConfirmed } from "../terminal/ask";
 import { confirmRestore } from "./confirm";
 
@@ -20,7 +20,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test("without a terminal, --yes does not delete data, and the error has both ways forward", async () => {
+it("without a terminal, --yes does not delete data, and the error has both ways forward", async () => {
   process.stdin.isTTY = false;
   expect(await confirmRestore("prod", losses, { yes: true, deleteData: ["volume:other"] })).toBe(2);
   expect(printed).toMatch(/add: --delete-data volume:pgdata\n.*add: --skip volume:pgdata\n/);
@@ -28,7 +28,7 @@ test("without a terminal, --yes does not delete data, and the error has both way
   expect(isConfirmed).not.toHaveBeenCalled();
 });
 
-test("in a terminal, it prompts for the restore, and for a data loss even with --yes", async () => {
+it("in a terminal, it prompts for the restore, and for a data loss even with --yes", async () => {
   process.stdin.isTTY = true;
   vi.mocked(isConfirmed).mockResolvedValueOnce(true).mockResolvedValueOnce(false);
   expect(await confirmRestore("prod", [], { yes: false, deleteData: [] })).toBeUndefined();

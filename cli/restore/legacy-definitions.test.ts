@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../../services/marathon/test/simulated-marathon";
 import { definitionsInTrees, type SavedNode } from "./legacy-definitions";
 
@@ -18,7 +18,7 @@ function savedNodes(): SavedNode[] {
 }
 const deploy = (id: string, cmd: string) => marathon.ok("PUT", `/v2/apps${id}?force=true`, { cmd, instances: 0 });
 
-test("the current version of each app is extracted, also from a compressed node", async () => {
+it("the current version of each app is extracted, also from a compressed node", async () => {
   const long = `echo ${"x".repeat(70_000)}`;
   await deploy("/shop/web", "first");
   await deploy("/shop/web", long);
@@ -29,7 +29,7 @@ test("the current version of each app is extracted, also from a compressed node"
   expect(warnings).toEqual([]);
 });
 
-test("an app that was deployed while the tree was read falls back to its saved version, with a warning", async () => {
+it("an app that was deployed while the tree was read falls back to its saved version, with a warning", async () => {
   await deploy("/web", "first");
   const apps = savedNodes().filter(({ path }) => !path.includes("/history/"));
   await deploy("/web", "second");
@@ -39,7 +39,7 @@ test("an app that was deployed while the tree was read falls back to its saved v
   expect(warnings).toEqual([expect.stringContaining("/web was being deployed during the backup")]);
 });
 
-test.each([
+it.each([
   ["Marathon", "/marathon/state"],
   ["Chronos", "/chronos/state/state"],
 ])("%s data of a newer format is rejected", (service, path) => {

@@ -1,5 +1,5 @@
 import { keyRing, seal } from "@drover/lib/sealed-secret";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { declaredDefinitions } from "./declared";
 import { lossesOf, stepsOf } from "./plan";
 import { changesIn, SimulatedCluster } from "./test/simulated-cluster";
@@ -34,7 +34,7 @@ async function replaceCluster(key = newKey): Promise<void> {
 }
 const show = async (id: string) => (await cluster.marathon.ok("GET", `/v2/apps${id}`)).app;
 
-test("unchanged apps keep their tasks, changed apps roll, deleted apps return and newer apps stay", async () => {
+it("unchanged apps keep their tasks, changed apps roll, deleted apps return and newer apps stay", async () => {
   await cluster.deploy(app("/same", { instances: 2 }), app("/changed", { instances: 2 }), app("/deleted"));
   const backup = await cluster.backUp();
   await cluster.marathon.ok("POST", "/v2/apps/same/restart");
@@ -62,7 +62,7 @@ test("unchanged apps keep their tasks, changed apps roll, deleted apps return an
   expect(changesIn(await cluster.plan(backup, appsOnly))).toEqual({});
 });
 
-test("a new cluster gets the apps, pods and group settings, with secrets sealed by its own key", async () => {
+it("a new cluster gets the apps, pods and group settings, with secrets sealed by its own key", async () => {
   const secrets = (key: string) => ({ secrets: { token: { source: seal(key, "one") } } });
   await cluster.marathon.ok("PUT", "/v2/groups/shop", { enforceRole: true, dependencies: ["/base"] });
   await cluster.marathon.ok("PUT", "/v2/groups/empty", {});
@@ -93,7 +93,7 @@ test("a new cluster gets the apps, pods and group settings, with secrets sealed 
   expect(changesIn(await cluster.plan(backup, appsOnly))).toEqual({});
 });
 
-test("a secret that was resealed by a key rotation is no change", async () => {
+it("a secret that was resealed by a key rotation is no change", async () => {
   await cluster.deploy(app("/web", { env: { TOKEN: seal(oldKey, "value") } }));
   const backup = await cluster.backUp();
   await replaceCluster(keyRing([newKey, "c".repeat(64)]));
@@ -101,7 +101,7 @@ test("a secret that was resealed by a key rotation is no change", async () => {
   expect(changesIn(await cluster.plan(backup, appsOnly))).toEqual({});
 });
 
-test("a secret without its key, or a definition that Marathon rejects, stops the restore before any change", async () => {
+it("a secret without its key, or a definition that Marathon rejects, stops the restore before any change", async () => {
   await cluster.deploy(app("/secret", { env: { TOKEN: seal(oldKey, "value") } }), app("/plain"));
   const backup = { ...(await cluster.backUp()), secretsKey: undefined };
   await replaceCluster();
@@ -114,7 +114,7 @@ test("a secret without its key, or a definition that Marathon rejects, stops the
   expect((await cluster.definitions()).apps).toMatchObject([{ id: "/plain/inside" }]);
 });
 
-test("one app or one group can be restored alone, and a misspelled name is rejected", async () => {
+it("one app or one group can be restored alone, and a misspelled name is rejected", async () => {
   await cluster.deploy(app("/shop/web"), app("/shop/api"), app("/blog"));
   await cluster.chronos.post({ name: "nightly", schedule: "0 3 * * *" });
   const backup = await cluster.backUp();
@@ -128,7 +128,7 @@ test("one app or one group can be restored alone, and a misspelled name is rejec
   await expect(cluster.plan(backup, { skip: ["app:/bloc"] })).rejects.toThrow("app:/bloc is neither in the backup");
 });
 
-test("pruning removes newer apps and pods, and reports the persistent volumes that it destroys", async () => {
+it("pruning removes newer apps and pods, and reports the persistent volumes that it destroys", async () => {
   const backup = await cluster.backUp();
   await cluster.marathon.ok("POST", "/v2/pods", pod("/pod"));
   await cluster.deploy(app("/web"), stateful(16));
@@ -140,7 +140,7 @@ test("pruning removes newer apps and pods, and reports the persistent volumes th
   expect(cluster.tasks()).toEqual([]);
 });
 
-test("an app is replaced when its persistent volumes or its kind have changed", async () => {
+it("an app is replaced when its persistent volumes or its kind have changed", async () => {
   await cluster.deploy(stateful(16), app("/either"));
   const backup = await cluster.backUp();
   for (const id of ["/shop/db", "/either"]) await cluster.marathon.ok("DELETE", `/v2/apps${id}`);
@@ -158,7 +158,7 @@ test("an app is replaced when its persistent volumes or its kind have changed", 
   expect(changesIn(await cluster.plan(backup, appsOnly))).toEqual({});
 });
 
-test("a service port that another app has taken is reassigned once", async () => {
+it("a service port that another app has taken is reassigned once", async () => {
   await cluster.deploy(app("/saved", { portDefinitions: [{ port: 0 }] }));
   const backup = await cluster.backUp();
   await replaceCluster();
@@ -171,7 +171,7 @@ test("a service port that another app has taken is reassigned once", async () =>
   expect(changesIn(await cluster.plan(backup, appsOnly))).toEqual({});
 });
 
-test("declared apps stay as Pulumi's state has them, and another cluster's registry is never deployed", async () => {
+it("declared apps stay as Pulumi's state has them, and another cluster's registry is never deployed", async () => {
   const registry = app("/docker", { env: { WRITERS_FILE: seal(oldKey, "old password") } });
   await cluster.deploy(registry, app("/kept"), app("/shop/deleted"));
   const backup = await cluster.backUp();
@@ -196,7 +196,7 @@ test("declared apps stay as Pulumi's state has them, and another cluster's regis
   expect(await show("/shop/deleted")).toMatchObject({ cmd: "declared", env: { TOKEN: seal(newKey, "value") } });
 });
 
-test("an app that does not start is reported, and the others are restored", async () => {
+it("an app that does not start is reported, and the others are restored", async () => {
   await cluster.deploy(app("/fits"));
   await cluster.marathon.ok("POST", "/v2/apps", app("/picky", { constraints: [["rack", "CLUSTER", "none"]] }));
   const backup = await cluster.backUp();

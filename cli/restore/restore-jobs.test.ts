@@ -1,5 +1,5 @@
 import { seal } from "@drover/lib/sealed-secret";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { never } from "../../services/chronos/test/simulated-chronos";
 import { changesIn, SimulatedCluster } from "./test/simulated-cluster";
 
@@ -28,7 +28,7 @@ async function replaceCluster(): Promise<void> {
   vi.setSystemTime("2030-01-13T12:00:00Z");
 }
 
-test("a new cluster skips and lists the overdue runs, and continues each schedule", async () => {
+it("a new cluster skips and lists the overdue runs, and continues each schedule", async () => {
   await cluster.chronos.post(...jobs);
   const backup = await cluster.backUp();
   await replaceCluster();
@@ -51,7 +51,7 @@ test("a new cluster skips and lists the overdue runs, and continues each schedul
   expect((await cluster.chronos.runDue()).sort()).toEqual(["counted", "cron"]);
 });
 
-test("jobs that have run since the backup are unchanged, and an edited one does not run again", async () => {
+it("jobs that have run since the backup are unchanged, and an edited one does not run again", async () => {
   await cluster.chronos.post(...jobs, { name: "at-once", schedule: "R1//P1D" });
   const backup = await cluster.backUp();
   vi.setSystemTime("2030-01-10T04:00:00Z");
@@ -65,7 +65,7 @@ test("jobs that have run since the backup are unchanged, and an edited one does 
   expect(await cluster.chronos.runDue()).toEqual([]);
 });
 
-test("a job that was disabled after the backup is enabled without making up for its missed runs", async () => {
+it("a job that was disabled after the backup is enabled without making up for its missed runs", async () => {
   await cluster.chronos.post(...jobs);
   const backup = await cluster.backUp();
   await cluster.chronos.post(...jobs.map((job) => ({ ...job, disabled: true })));
@@ -76,7 +76,7 @@ test("a job that was disabled after the backup is enabled without making up for 
   expect((await cluster.chronos.runDue()).sort()).toEqual(["counted", "cron"]);
 });
 
-test("dependent jobs return with their secrets, even if the cluster has the opposite dependency", async () => {
+it("dependent jobs return with their secrets, even if the cluster has the opposite dependency", async () => {
   const environmentVariables = (key: string) => [{ name: "TOKEN", value: seal(key, "value") }];
   const child = { name: "a", parents: ["b"], environmentVariables: environmentVariables("old key") };
   await cluster.chronos.post(child, { name: "b", schedule: never });
@@ -91,7 +91,7 @@ test("dependent jobs return with their secrets, even if the cluster has the oppo
   expect(cluster.chronos.job("b")).toMatchObject({ schedule: never });
 });
 
-test("newer jobs stay unless they are pruned, and a missing declared job returns without running", async () => {
+it("newer jobs stay unless they are pruned, and a missing declared job returns without running", async () => {
   await cluster.chronos.post({ name: "declared", schedule: "R1//P1D" });
   const backup = await cluster.backUp();
   await replaceCluster();

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { lossesOf, wasInterrupted } from "./plan";
 import { changesIn, SimulatedCluster } from "./test/simulated-cluster";
 import type { RestoreSource } from "./types";
@@ -43,7 +43,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-test("each instance of a rebuilt cluster has its own data when it first runs, on separate slaves", async () => {
+it("each instance of a rebuilt cluster has its own data when it first runs, on separate slaves", async () => {
   await replaceCluster();
   const plan = await cluster.restore(backup);
   expect(changesIn(plan)).toMatchObject({ "persistent:/shop/db": "create", "app:/shop/db": "create" });
@@ -52,7 +52,7 @@ test("each instance of a rebuilt cluster has its own data when it first runs, on
   expect(new Set(cluster.marathon.mesos.live.map(({ agentId }) => agentId)).size).toBe(2);
 });
 
-test("a declared app that is missing gets its data and its former service port", async () => {
+it("a declared app that is missing gets its data and its former service port", async () => {
   const [saved] = backup.definitions.apps;
   Object.assign(saved ?? {}, { portDefinitions: [{ port: 10_777, protocol: "tcp" }] });
   await replaceCluster();
@@ -67,7 +67,7 @@ test("a declared app that is missing gets its data and its former service port",
   });
 });
 
-test("newer data in the same cluster stays unless it is named", async () => {
+it("newer data in the same cluster stays unless it is named", async () => {
   const tasks = cluster.tasks();
   expect((await cluster.restore(backup)).persistentVolumes).toMatchObject([{ action: "keep" }]);
   expect([cluster.tasks(), served().sort()]).toEqual([tasks, ["newer 1", "newer 2"]]);
@@ -78,13 +78,13 @@ test("newer data in the same cluster stays unless it is named", async () => {
   expect(cluster.marathon.mesos.volumeIds).toHaveLength(2);
 });
 
-test("the loss names the instances that the backup lacks", async () => {
+it("the loss names the instances that the backup lacks", async () => {
   await cluster.deploy({ ...database, instances: 3 });
   const [loss] = lossesOf(await cluster.plan(backup, { deleteData: ["app:/shop/db"] }));
   expect(loss?.what).toContain("lacks the data of 1 more instance");
 });
 
-test("an app that already runs in another cluster needs permission, or can be skipped", async () => {
+it("an app that already runs in another cluster needs permission, or can be skipped", async () => {
   await replaceCluster();
   await cluster.deploy(database);
   expect(lossesOf(await cluster.plan(backup))).toMatchObject([{ name: "app:/shop/db" }]);
@@ -92,7 +92,7 @@ test("an app that already runs in another cluster needs permission, or can be sk
   await expect(cluster.plan(backup, { skip: ["persistent:/shop/bd"] })).rejects.toThrow("persistent:/shop/db?");
 });
 
-test.each([1, 2])("instance %i was idle, so the other one starts, and both keep their data", async (idle) => {
+it.each([1, 2])("instance %i was idle, so the other one starts, and both keep their data", async (idle) => {
   const volumes = backup.manifest.persistentVolumes ?? [];
   Object.assign(volumes.find(({ file }) => file === `saved ${idle}`) ?? {}, { idle: true });
   Object.assign(backup.definitions.apps[0] ?? {}, { instances: 1 });
@@ -112,7 +112,7 @@ test.each([1, 2])("instance %i was idle, so the other one starts, and both keep 
   expect(served().sort()).toEqual(["saved 1", "saved 2"]);
 });
 
-test.each([
+it.each([
   "after PUT /v2/apps",
   "after POST /v2/persistent-volumes undefined",
   "after persistent volume saved 1",
@@ -134,7 +134,7 @@ test.each([
   expect(wasInterrupted(await cluster.plan(backup))).toBe(false);
 });
 
-test("volumes that no slave has room for fail the restore with the reason, and can be left out", async () => {
+it("volumes that no slave has room for fail the restore with the reason, and can be left out", async () => {
   await replaceCluster();
   Object.assign(backup.definitions.apps[0] ?? {}, { constraints: [["hostname", "IS", "agent-9"]] });
   await expect(cluster.restore(backup)).rejects.toThrow(/no slave .*constraints.*--skip persistent:\/shop\/db/);
@@ -142,7 +142,7 @@ test("volumes that no slave has room for fail the restore with the reason, and c
   expect((await cluster.plan(backup, { skip: ["persistent:/shop/db"] })).persistentVolumes).toEqual([]);
 });
 
-test("Marathon creates idle volumes only for a suspended app that has some", async () => {
+it("Marathon creates idle volumes only for a suspended app that has some", async () => {
   const status = async (appId: string) =>
     (await cluster.marathon.call("POST", "/v2/persistent-volumes", { appId, count: 3 })).status;
   await cluster.deploy({ id: "/web", cmd: "serve", instances: 0 });

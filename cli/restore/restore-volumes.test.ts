@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { backupLockPath } from "./journal";
 import { exceeds, lossesOf, wasInterrupted } from "./plan";
 import { changesIn, SimulatedCluster } from "./test/simulated-cluster";
@@ -55,7 +55,7 @@ function interrupt(isLast: (what: string) => boolean, selection = {}): Promise<b
     });
 }
 
-test("a volume with newer data is kept unless it is named", async () => {
+it("a volume with newer data is kept unless it is named", async () => {
   const tasks = cluster.tasks();
   const { blockVolumes } = await cluster.restore(backup);
   expect(blockVolumes).toMatchObject([
@@ -68,7 +68,7 @@ test("a volume with newer data is kept unless it is named", async () => {
   });
 });
 
-test("one volume is restored while its app and job are stopped, and nothing else is touched", async () => {
+it("one volume is restored while its app and job are stopped, and nothing else is touched", async () => {
   await cluster.deploy({ ...database, env: { EDITED: "later" } });
   const others = cluster.tasks("web");
   const disabled: unknown[] = [];
@@ -88,7 +88,7 @@ test("one volume is restored while its app and job are stopped, and nothing else
   expect(cluster.tasks("web")).toEqual(others);
 });
 
-test("in a new cluster, images and volumes are back before any app starts", async () => {
+it("in a new cluster, images and volumes are back before any app starts", async () => {
   await replaceCluster();
   const events: string[] = [];
   cluster.onChange = (what) => void (/^after .*volume/.test(what) && events.push(what));
@@ -97,7 +97,7 @@ test("in a new cluster, images and volumes are back before any app starts", asyn
   expect(events).toEqual(["after shared volume", "after volume pgdata", "launch", "launch"]);
 });
 
-test("one app brings its missing volume along, and points out where its image is", async () => {
+it("one app brings its missing volume along, and points out where its image is", async () => {
   await replaceCluster();
   expect(changesIn(await cluster.plan(backup, { apps: ["/db"] }))).toEqual({
     "volume:pgdata": "create",
@@ -109,7 +109,7 @@ test("one app brings its missing volume along, and points out where its image is
   });
 });
 
-test("a volume that an app of a new cluster has initialized needs a decision", async () => {
+it("a volume that an app of a new cluster has initialized needs a decision", async () => {
   await replaceCluster();
   const approved = await cluster.plan(backup);
   expect(exceeds(await cluster.plan(backup), approved)).toBe(false);
@@ -119,7 +119,7 @@ test("a volume that an app of a new cluster has initialized needs a decision", a
   expect((await cluster.plan(backup, { skip: ["volume:pgdata"] })).blockVolumes).toEqual([]);
 });
 
-test("a restore that is interrupted at any point finishes when it is run again", async () => {
+it("a restore that is interrupted at any point finishes when it is run again", async () => {
   let interruptions = 0;
   for (let isInterrupted = true; isInterrupted; interruptions++) {
     await replaceCluster();
@@ -147,7 +147,7 @@ test("a restore that is interrupted at any point finishes when it is run again",
   expect(interruptions).toBeGreaterThan(15);
 });
 
-test("no other restore starts an app on a half-written volume", async () => {
+it("no other restore starts an app on a half-written volume", async () => {
   expect(await interrupt((what) => what === "during volume pgdata", { volumes: ["pgdata"] })).toBe(true);
   await expect(cluster.plan(backup, { apps: ["/web"] })).rejects.toThrow("left volume:pgdata incomplete");
   expect(lossesOf(await cluster.plan(backup))).toEqual([]);
@@ -157,7 +157,7 @@ test("no other restore starts an app on a half-written volume", async () => {
 
 const blocksBackups = () => cluster.zookeeper.nodes.has("/drover/restore");
 
-test("a half-written volume has to be named again for another backup, or after its app has run", async () => {
+it("a half-written volume has to be named again for another backup, or after its app has run", async () => {
   await interrupt((what) => what === "during volume pgdata", { volumes: ["pgdata"] });
   const other = { ...backup, manifest: { ...backup.manifest, id: "other" } };
   expect(lossesOf(await cluster.plan(other))).toMatchObject([{ name: "volume:pgdata" }]);
@@ -165,7 +165,7 @@ test("a half-written volume has to be named again for another backup, or after i
   expect(lossesOf(await cluster.plan(backup))).toMatchObject([{ name: "volume:pgdata" }]);
 });
 
-test("a volume that cannot be written stays intact and protected, and its app and job run again", async () => {
+it("a volume that cannot be written stays intact and protected, and its app and job run again", async () => {
   cluster.volumeProblem = "it is too small";
   await expect(cluster.restore(backup, { volumes: ["pgdata"] })).rejects.toThrow("not changed: it is too small");
   expect(blocksBackups()).toBe(false);
@@ -177,14 +177,14 @@ test("a volume that cannot be written stays intact and protected, and its app an
   expect(cluster.volumes.get("pgdata")).toBe("newer rows");
 });
 
-test("a volume that was empty in the plan is not overwritten once it has data", async () => {
+it("a volume that was empty in the plan is not overwritten once it has data", async () => {
   await replaceCluster();
   cluster.onChange = (what) => void (what === "after shared volume" && cluster.volumes.set("pgdata", "new rows"));
   await expect(cluster.restore(backup)).rejects.toThrow("it is no longer empty");
   expect(cluster.volumes.get("pgdata")).toBe("new rows");
 });
 
-test("a restore waits for a running backup, and blocks new ones except while it waits for its apps", async () => {
+it("a restore waits for a running backup, and blocks new ones except while it waits for its apps", async () => {
   await replaceCluster();
   await cluster.zookeeper.mkdirp(backupLockPath);
   const { nodes } = cluster.zookeeper;

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { compareScript, extractScript, overwrittenScript } from "./shared-volume";
 
 const oddNames = ["a: Size differs", "back\\slash", "back\\:colon", "new\nline", "ünïcode", "-x *", " space "];
@@ -43,7 +43,7 @@ function restore(input = archive): number {
   return count;
 }
 
-test("only missing and changed files are written, whatever their names", () => {
+it("only missing and changed files are written, whatever their names", () => {
   const { ino, ctimeMs } = statSync(at("same"));
   for (const name of ["edited", "newer"]) writeFileSync(at(name), "written later");
   writeFileSync(at("corrupted"), "SAVED");
@@ -72,13 +72,13 @@ test("only missing and changed files are written, whatever their names", () => {
   expect(restore()).toBe(0);
 });
 
-test("a truncated archive fails before anything is written", () => {
+it("a truncated archive fails before anything is written", () => {
   rmSync(at(" space "));
   expect(() => restore(archive.subarray(0, 512 * 4 + 2))).toThrow("Unexpected EOF");
   expect(readdirSync(at())).not.toContain(" space ");
 });
 
-test("the registry's record of unused images is not restored, so that restored images do not expire at once", () => {
+it("the registry's record of unused images is not restored, so that restored images do not expire at once", () => {
   mkdirSync(at("docker"));
   for (const name of ["unused-since.json", "image"]) writeFileSync(at("docker", name), "saved");
   archive = sh("tar --sort=name -cf - .");
@@ -87,7 +87,7 @@ test("the registry's record of unused images is not restored, so that restored i
   expect(readdirSync(at("docker"))).toEqual(["image"]);
 });
 
-test("an archive of a restic snapshot, whose root has a name, is restored in the same way", () => {
+it("an archive of a restic snapshot, whose root has a name, is restored in the same way", () => {
   const above = (script: string, input?: Buffer) => sh(`cd ..\n${script}`, input);
   const [dump, list] = [above("tar --sort=name -cf - volume"), join(folder, "list")];
   writeFileSync(at("site", "index"), "written later");

@@ -5,7 +5,7 @@ import { basicHeader } from "@drover/lib/credentials";
 import { MesosAgent, MesosMaster } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
 import { fetchAgentResources } from "../../services/marathon/leader/agent-resources";
 import { Commands } from "../../services/mesos/test/commands";
 import { environmentOf } from "../../stacks/environment";
@@ -68,7 +68,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write(`${master.output}\n${agent.output}`);
 });
 
-test("Marathon finds the valid secret and runs tasks as root; no slave or other framework can tear it down", async () => {
+it("Marathon finds the valid secret and runs tasks as root; no slave or other framework can tear it down", async () => {
   const { principal, secret } = logins.framework("marathon");
   await framework({ principal, secret: `${logins.framework("marathon", former).secret}\n${secret}` }).run(
     "one",
@@ -84,7 +84,7 @@ test("Marathon finds the valid secret and runs tasks as root; no slave or other 
   expect((await master.post("/api/v1", call, asGuest)).status).toBe(403);
 });
 
-test("Marathon can list the agents' reservations, and other frameworks cannot", async () => {
+it("Marathon can list the agents' reservations, and other frameworks cannot", async () => {
   const reservedRoles = async (name: string): Promise<string[]> => {
     const { principal, secret } = logins.framework(name);
     const rotating = { principal, secret: `${logins.framework(name, former).secret}\n${secret}` };
@@ -109,7 +109,7 @@ test("Marathon can list the agents' reservations, and other frameworks cannot", 
   expect(await reservedRoles("guest")).toEqual([]);
 });
 
-test("an agent without credentials cannot register", async () => {
+it("an agent without credentials cannot register", async () => {
   const stranger = await MesosAgent.create(await mesosPrograms(), {
     MESOS_MASTER: `127.0.0.1:${master.port}`,
     MESOS_CONTAINERIZERS: "mesos",
@@ -119,13 +119,13 @@ test("an agent without credentials cannot register", async () => {
   await waitFor("the refusal", () => master.output.includes(`:${stranger.port} because it is not authenticated`));
 });
 
-test("a third-party framework runs tasks as root only with permission", async () => {
+it("a third-party framework runs tasks as root only with permission", async () => {
   const guest = framework(logins.framework("guest"));
   guest.run("as-root", "true").catch(() => {});
   expect((await guest.state("as-root", "TASK_ERROR")).reason).toBe("REASON_TASK_UNAUTHORIZED");
 });
 
-test("a slave's credentials can neither register a framework nor launch a container on an agent", async () => {
+it("a slave's credentials can neither register a framework nor launch a container on an agent", async () => {
   for (const credentials of [undefined, mesosCredential(logins.of("slave")), mesosCredential(logins.of("visitor"))]) {
     const refused = framework(credentials);
     expect(await waitFor("the refusal", () => refused.refusal)).toMatch(/401|authorized/i);

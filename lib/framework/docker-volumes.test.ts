@@ -1,7 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { type NamedVolume, namedVolumesIn } from "./docker-volumes";
 
-test.each<[string[], NamedVolume[]]>([
+it.each<[string[], NamedVolume[]]>([
   [["volume Data:/data:rw", "volume-driver rexray"], [{ name: "data", driver: "rexray" }]],
   [["volume-driver local", "volume-driver drover", "volume data:/data"], [{ name: "data", driver: "drover" }]],
   [["volume data:/data"], [{ name: "data" }]],

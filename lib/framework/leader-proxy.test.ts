@@ -1,5 +1,5 @@
 import type { RequestListener } from "node:http";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, it } from "vitest";
 import { type HttpServer, listen } from "../http/server";
 import { createLogger } from "../log";
 import { freePort } from "../test/port";
@@ -14,7 +14,7 @@ async function serve(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${server.port}`;
 }
 
-test("reports whether a failed request may have reached the leader", async () => {
+it("reports whether a failed request may have reached the leader", async () => {
   const proxy = new LeaderProxy({
     ...{ address: "standby:80", viaHeader: "x-via", connectMs: 1_000, readMs: 200 },
     fail: (response, _problem, wasSent) => response.writeHead(wasSent ? 504 : 502).end(),

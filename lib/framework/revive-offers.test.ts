@@ -1,7 +1,7 @@
-import { expect, test, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { OfferInterest } from "./revive-offers";
 
-test("revives offers for new work at a limited rate, and suppresses them when idle", () => {
+it("revives offers for new work at a limited rate, and suppresses them when idle", () => {
   vi.useFakeTimers();
   try {
     const calls: string[] = [];

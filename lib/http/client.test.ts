@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { openRequest, readText, sendRequest } from "./client";
 
 const timeoutMs = 60_000;
@@ -13,7 +13,7 @@ async function serve(listener: RequestListener): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("sends JSON with any method and returns a redirect without following it", async () => {
+it("sends JSON with any method and returns a redirect without following it", async () => {
   const url = await serve(async (request, response) => {
     response.writeHead(307, { location: "/other" });
     response.end(`${request.headers["content-type"]} ${await readText(request)}`);
@@ -25,7 +25,7 @@ test("sends JSON with any method and returns a redirect without following it", a
   });
 });
 
-test("times out when the headers or the end of the body never arrive", async () => {
+it("times out when the headers or the end of the body never arrive", async () => {
   const url = await serve((request, response) => request.url === "/partial" && response.write("x"));
   const options = { timeoutMs: 50 };
   await expect(sendRequest(`${url}/?token=secret`, options)).rejects.toThrow(/^no response from [\d.:]+\/ in 50 ms$/);
@@ -33,7 +33,7 @@ test("times out when the headers or the end of the body never arrive", async () 
   await expect(openRequest(`${url}/partial`, options).then(readText)).rejects.toMatchObject({ code: "ETIMEDOUT" });
 });
 
-test("rejects a truncated response", async () => {
+it("rejects a truncated response", async () => {
   const url = await serve((_request, response) => response.write("x", () => response.destroy()));
   await expect(sendRequest(url, { timeoutMs })).rejects.toMatchObject({ code: "ECONNRESET" });
 });

@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, it } from "vitest";
 import { empty, HttpError, json } from "./reply";
 import { originForm, Router } from "./router";
 import { type HttpServer, listen } from "./server";
@@ -11,7 +11,7 @@ async function serve(router: Router): Promise<string> {
   return `http://127.0.0.1:${server.port}`;
 }
 
-test("dispatches to the first route that matches the method and path", async () => {
+it("dispatches to the first route that matches the method and path", async () => {
   const base = await serve(
     new Router()
       .on("GET", "/v2/apps/*app/tasks", ({ params }) => json({ tasks: params.app }))
@@ -29,7 +29,7 @@ test("dispatches to the first route that matches the method and path", async () 
   expect((await fetch(`${base}/v3`)).status).toBe(404);
 });
 
-test("maps invalid bodies, large bodies, HttpErrors and unexpected errors to their statuses", async () => {
+it("maps invalid bodies, large bodies, HttpErrors and unexpected errors to their statuses", async () => {
   const errors: unknown[] = [];
   const base = await serve(
     new Router({
@@ -59,7 +59,7 @@ test("maps invalid bodies, large bodies, HttpErrors and unexpected errors to the
   expect([crashed.status, await crashed.text(), errors.length]).toEqual([500, "internal error", 1]);
 });
 
-test.each([
+it.each([
   ["/v2/apps?a=b", "/v2/apps?a=b"],
   ["http://marathon:8080/v2/apps?u=http://x/y", "/v2/apps?u=http://x/y"],
   ["HTTPS://[::1]:8443", "/"],

@@ -1,6 +1,6 @@
 import http from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { MarathonClient } from "./client";
 import { MarathonError, MarathonUnreachable } from "./error";
 import { EventStream } from "./event-stream";
@@ -27,7 +27,7 @@ const answer = (status: number, body: unknown) => (_: unknown, response: http.Se
 
 const nobody = "http://127.0.0.1:1";
 
-test("tries the next address when one is down or has no leader, and remembers which responded", async () => {
+it("tries the next address when one is down or has no leader, and remembers which responded", async () => {
   let calls = 0;
   const standby = await serve((_, response) => {
     calls++;
@@ -40,7 +40,7 @@ test("tries the next address when one is down or has no leader, and remembers wh
   expect(calls).toBe(1);
 });
 
-test("sends credentials and encodes ids", async () => {
+it("sends credentials and encodes ids", async () => {
   const seen: unknown[] = [];
   const url = await serve((request, response) => {
     seen.push(request.url, request.headers.authorization);
@@ -51,7 +51,7 @@ test("sends credentials and encodes ids", async () => {
   expect(seen).toEqual(["/v2/apps/a/b?embed=apps.tasks&embed=apps.counts", "Basic dTpw"]);
 });
 
-test("an error has the cause and the deployments that lock the app", async () => {
+it("an error has the cause and the deployments that lock the app", async () => {
   const details = [{ path: "/cpus", errors: ["must be greater than or equal to 0.001"] }];
   const invalid = await serve(answer(422, { message: "Object is not valid", details }));
   await expect(new MarathonClient({ urls: [invalid] }).createApp({ id: "/a", cpus: 0 })).rejects.toThrow(
@@ -64,7 +64,7 @@ test("an error has the cause and the deployments that lock the app", async () =>
   await expect(new MarathonClient({ urls: [nobody] }).info()).rejects.toBeInstanceOf(MarathonUnreachable);
 });
 
-test("a creation that may have taken effect is not retried", async () => {
+it("a creation that may have taken effect is not retried", async () => {
   let created = 0;
   const dying = await serve((request) => {
     created++;
@@ -83,7 +83,7 @@ test("a creation that may have taken effect is not retried", async () => {
   }
 });
 
-test("the event stream follows the redirect to the leader with its credentials and survives an unresponsive leader", async () => {
+it("the event stream follows the redirect to the leader with its credentials and survives an unresponsive leader", async () => {
   let streams = 0;
   const leader = await serve((request, response) => {
     if (request.headers.authorization !== "Basic dTpw") return answer(401, { message: "no" })(request, response);
@@ -110,7 +110,7 @@ test("the event stream follows the redirect to the leader with its credentials a
   expect(breaks[0]).toContain("no response from");
 });
 
-test("an app's id cannot escape /v2/apps", async () => {
+it("an app's id cannot escape /v2/apps", async () => {
   const client = new MarathonClient({ urls: ["http://127.0.0.1:1"] });
   await expect(async () => client.deleteApp("/../groups")).rejects.toThrow("an id cannot contain ..");
 });

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { ServerSentEventParser } from "./server-sent-events";
 
 const stream = ': hello\r\n\r\nevent: ping\r\ndata: {"a":1}\r\n\r\ndata: x\ndata: y\n\nevent: unfinished\n';
@@ -8,7 +8,7 @@ const messages = [
   { event: "message", data: "x\ny" },
 ];
 
-test("messages do not depend on chunk boundaries", () => {
+it("messages do not depend on chunk boundaries", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(stream.length)), (cuts) => {
       const parser = new ServerSentEventParser();

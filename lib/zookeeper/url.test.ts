@@ -1,7 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { parseZookeeperUrl } from "./url";
 
-test("parses servers, path and credentials", () => {
+it("parses servers, path and credentials", () => {
   expect(parseZookeeperUrl("zk://me:p@ss:w@a:2181,10.0.0.2:2182/mesos/prod/")).toEqual({
     servers: ["a:2181", "10.0.0.2:2182"],
     path: "/mesos/prod",
@@ -10,7 +10,7 @@ test("parses servers, path and credentials", () => {
   expect(parseZookeeperUrl("zk://a")).toEqual({ servers: ["a:2181"], path: "/" });
 });
 
-test.each([
+it.each([
   ["http://a:2181/x", /zk:\/\//],
   ["zk://a:99999/x", /a:99999/],
   ["zk://a b:1/x", /server/],
@@ -20,6 +20,6 @@ test.each([
   expect(() => parseZookeeperUrl(url)).toThrow(message);
 });
 
-test("omits the password from errors", () => {
+it("omits the password from errors", () => {
   expect(() => parseZookeeperUrl("zk://me:hush@a:0/x")).toThrow(/^(?!.*hush)/);
 });

@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { type AddressInfo, createServer } from "node:net";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { listen } from "../http/server";
 import { Link } from "../test/link";
 import { waitFor } from "../test/wait";
@@ -18,7 +18,7 @@ beforeAll(async () => {
 
 afterAll(() => zookeeper.remove());
 
-test("checks versions on write and applies transactions atomically", async () => {
+it("checks versions on write and applies transactions atomically", async () => {
   const client = await zookeeper.client();
   await client.mkdirp("/app/state");
   await client.create("/app/state/a", Buffer.from("1"));
@@ -41,7 +41,7 @@ test("checks versions on write and applies transactions atomically", async () =>
   await client.close();
 });
 
-test("restricts nodes created with credentials to their owner", async () => {
+it("restricts nodes created with credentials to their owner", async () => {
   const owner = await zookeeper.client({ credentials: [{ user: "mesos", password: "secret" }] });
   const anonymous = await zookeeper.client();
   await owner.create("/owned", Buffer.from("x"));
@@ -51,7 +51,7 @@ test("restricts nodes created with credentials to their owner", async () => {
   await Promise.all([owner.close(), anonymous.close()]);
 });
 
-test("a watch reports every change, can start before its node exists and survives a server restart", async () => {
+it("a watch reports every change, can start before its node exists and survives a server restart", async () => {
   // Longer than a restart on a loaded host. A starting server may accept a connection without completing the handshake.
   const client = await zookeeper.client({ sessionTimeoutMs: 20_000 });
   let seen: string[] | undefined;
@@ -70,7 +70,7 @@ test("a watch reports every change, can start before its node exists and survive
   await Promise.all([client.close(), other.close()]);
 }, 120_000);
 
-test("a group's leader is its lowest-numbered member, and the next takes over when it leaves", async () => {
+it("a group's leader is its lowest-numbered member, and the next takes over when it leaves", async () => {
   const [first, second] = await Promise.all([zookeeper.client(), zookeeper.client()]);
   await new Group(first, "/masters", "json.info_").join(Buffer.from("first"));
   await new Group(second, "/masters", "json.info_").join(Buffer.from("second"));
@@ -84,7 +84,7 @@ test("a group's leader is its lowest-numbered member, and the next takes over wh
   await second.close();
 });
 
-test("a leader steps down before a frozen server expires its session, and another is elected later", async () => {
+it("a leader steps down before a frozen server expires its session, and another is elected later", async () => {
   const [a, b] = await Promise.all([zookeeper.client({ sessionTimeoutMs: 2000 }), zookeeper.client()]);
   const events: string[] = [];
   const latch = (client: ZookeeperClient, name: string) =>
@@ -105,7 +105,7 @@ test("a leader steps down before a frozen server expires its session, and anothe
   await b.close();
 }, 60_000);
 
-test("fails over without waiting for session expiry when the leader exits or restarts", async () => {
+it("fails over without waiting for session expiry when the leader exits or restarts", async () => {
   const leaders: string[] = [];
   const clients: ZookeeperClient[] = [];
   let probes = 0;
@@ -132,7 +132,7 @@ test("fails over without waiting for session expiry when the leader exits or res
   await Promise.all(clients.map((client) => client.close()));
 });
 
-test("concurrent claims of a format version all succeed", async () => {
+it("concurrent claims of a format version all succeed", async () => {
   const client = await zookeeper.client();
   await client.mkdirp("/format");
   const claim = () => claimFormat(client, "/format", { service: "Test", version: 1 });
@@ -141,7 +141,7 @@ test("concurrent claims of a format version all succeed", async () => {
   await client.close();
 });
 
-test("skips a server that accepts connections but never responds", async () => {
+it("skips a server that accepts connections but never responds", async () => {
   const unresponsive = createServer();
   await new Promise<void>((resolve) => unresponsive.listen(0, "127.0.0.1", resolve));
   const { port } = unresponsive.address() as AddressInfo;
@@ -156,7 +156,7 @@ test("skips a server that accepts connections but never responds", async () => {
   }
 });
 
-test("a session survives a server that stops responding", async () => {
+it("a session survives a server that stops responding", async () => {
   const link = await Link.open(zookeeper.server, "127.0.0.1");
   const other = await Link.open(zookeeper.server, "127.0.0.1");
   other.cut();
@@ -171,7 +171,7 @@ test("a session survives a server that stops responding", async () => {
   await Promise.all([link.close(), other.close()]);
 });
 
-test("reports an unreachable server after the timeout", async () => {
+it("reports an unreachable server after the timeout", async () => {
   const attempt = ZookeeperClient.connect({ servers: ["127.0.0.1:1"], operationTimeoutMs: 300 });
   await expect(attempt).rejects.toThrow("no connection to 127.0.0.1:1 within 300 ms");
 });

@@ -7,7 +7,7 @@ import { mesosMasterPort } from "@drover/lib/ports";
 import { TestFramework, task } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
 import { readVolumeInventory, volumesOnSlave } from "@drover/lib/volumes/persistent-inventory";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import type { MarathonProcess } from "../../services/marathon/test/marathon-process";
 import { TestCluster, webServer } from "../../services/marathon/test/test-cluster";
 
@@ -94,7 +94,7 @@ async function hostsOf(app: string, count: number): Promise<string[]> {
   return tasks.map(({ host }) => host).sort();
 }
 
-test("an upgrade keeps and reactivates a slave whose app fails on the other slave, and so does an undrain", async () => {
+it("an upgrade keeps and reactivates a slave whose app fails on the other slave, and so does an undrain", async () => {
   const idOf = async (slave: typeof one) => (await mesos.agentOf(slave))?.id ?? "";
   await mesos.deactivate(await idOf(two));
   const cmd = `[ "$HOST" = ${one.address} ] && sleep 1000`;
@@ -121,7 +121,7 @@ test("an upgrade keeps and reactivates a slave whose app fails on the other slav
   await marathon.waitForDeployments();
 }, 60_000);
 
-test("apps move without losing capacity, and other tasks are killed after the timeout", async () => {
+it("apps move without losing capacity, and other tasks are killed after the timeout", async () => {
   const check = { protocol: "HTTP", path: "/", gracePeriodSeconds: 5, intervalSeconds: 1, maxConsecutiveFailures: 3 };
   await marathon.call("POST", "/v2/apps", {
     id: "/web",
@@ -175,7 +175,7 @@ test("apps move without losing capacity, and other tasks are killed after the ti
   expect(lines).toMatch(new RegExp(`^${expectedLines.join("\\n")}$`));
 }, 60_000);
 
-test("a long tunnel outage does not make the agent count as dead", async () => {
+it("a long tunnel outage does not make the agent count as dead", async () => {
   // The outage lasts until the drain suspects the agent, and fails to reach a master too.
   const failToConnect = (port: number) => {
     if (port === mesosMasterPort) onDial = undefined;
@@ -189,7 +189,7 @@ test("a long tunnel outage does not make the agent count as dead", async () => {
   expect(drained?.isAlive).toBe(true);
 }, 60_000);
 
-test("an app with a persistent volume moves only after its agent is marked gone", async () => {
+it("an app with a persistent volume moves only after its agent is marked gone", async () => {
   const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 16 } }];
   await marathon.call("POST", "/v2/apps", {
     id: "/db",
@@ -209,7 +209,7 @@ test("an app with a persistent volume moves only after its agent is marked gone"
   expect(await hostsOf("/web", 2)).toEqual([one.address, one.address]);
 }, 60_000);
 
-test("a dead slave is not waited for, and its volume is still listed", async () => {
+it("a dead slave is not waited for, and its volume is still listed", async () => {
   await cluster.mesos.agents[0]?.end("SIGKILL");
   expect((await mesos.agentOf(one))?.volumes).toHaveLength(1);
   onDial = (port) => {
@@ -222,7 +222,7 @@ test("a dead slave is not waited for, and its volume is still listed", async () 
   expect(lines).toContain("slave-001: the agent is not responding");
 }, 40_000);
 
-test("an unreachable agent that Mesos no longer lists can still be marked gone", async () => {
+it("an unreachable agent that Mesos no longer lists can still be marked gone", async () => {
   const { marathon: client } = clusterAccess();
   const states = async () => (await client.tasks("/db")).map(({ state }) => state);
   await expect.poll(states, { timeout: 60_000 }).toEqual(["TASK_UNREACHABLE"]);

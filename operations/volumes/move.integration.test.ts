@@ -9,7 +9,7 @@ import { mesosMasterPort } from "@drover/lib/ports";
 import type { MesosAgent } from "@drover/lib/test/mesos-process";
 import { waitFor } from "@drover/lib/test/wait";
 import { localSlave } from "@drover/lib/volumes/test/local-slave";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { TestCluster } from "../../services/marathon/test/test-cluster";
 import { evacuateVolumes } from "./evacuate";
 import { type MoveContext, moveVolumes } from "./move";
@@ -76,21 +76,21 @@ async function now(rewrite?: (command: string) => string) {
   return { instance, context, source, other, starts: onDisk().flat()[0] ?? [] };
 }
 
-test("an app's volumes move with their data, and are gone from the first slave", async () => {
+it("an app's volumes move with their data, and are gone from the first slave", async () => {
   const { instance, context, source, other, starts } = await now();
   await moveVolumes(context, instance);
   expect(readdirSync(join(source.agentFolder, "volumes/roles/apps"))).toEqual([]);
   await expectRestart(other.address, starts);
 });
 
-test("a damaged copy is deleted, and the task restarts on the original", async () => {
+it("a damaged copy is deleted, and the task restarts on the original", async () => {
   const damage = (command: string) => command.replace(/sudo sync -f (.*)/, "echo wrong >>$1/starts");
   const { instance, context, source, starts } = await now(damage);
   await expect(moveVolumes(context, instance)).rejects.toThrow(/cannot move .* of db from .*differs.*No data was lost/);
   await expectRestart(source.address, starts);
 });
 
-test("the task is not stopped while no other slave is in service", async () => {
+it("the task is not stopped while no other slave is in service", async () => {
   const { instance, context, other } = await now();
   const [before, { id = "" } = {}] = [await marathon.tasks("/db"), await mesos.agentOf(other)];
   await mesos.deactivate(id);
@@ -101,7 +101,7 @@ test("the task is not stopped while no other slave is in service", async () => {
   expect(await marathon.tasks("/db")).toEqual(before);
 });
 
-test("a drained slave is emptied, and deletes its copy when it returns to service", async () => {
+it("a drained slave is emptied, and deletes its copy when it returns to service", async () => {
   const { context, source, other, starts } = await now();
   const { id = "" } = (await mesos.agentOf(source)) ?? {};
   await mesos.deactivate(id);
@@ -110,7 +110,7 @@ test("a drained slave is emptied, and deletes its copy when it returns to servic
   await expectRestart(other.address, starts);
 });
 
-test("another framework's volume stops an evacuation, unless that may leave it behind", async () => {
+it("another framework's volume stops an evacuation, unless that may leave it behind", async () => {
   const { context, other, starts } = await now();
   const agents = (await mesos.registeredAgents()).map((agent) => ({
     ...agent,
@@ -140,7 +140,7 @@ async function restartAsNewAgent(address: string, whileDown = async () => {}): P
     .not.toBe(before?.agentId);
 }
 
-test("a drain stops the task without waiting for it, and a new agent on the same slave gives it its data back", async () => {
+it("a drain stops the task without waiting for it, and a new agent on the same slave gives it its data back", async () => {
   const { source, starts } = await now();
   const lines: string[] = [];
   const access = { marathon, link: { dial }, machineName: String };
@@ -152,7 +152,7 @@ test("a drain stops the task without waiting for it, and a new agent on the same
   await expectRestart(source.address, starts);
 });
 
-test("so does a new agent that registers after Mesos has marked the old one unreachable", async () => {
+it("so does a new agent that registers after Mesos has marked the old one unreachable", async () => {
   const { source, starts } = await now();
   await restartAsNewAgent(source.address, async () => {
     await expect.poll(() => marathon.tasks("/db"), patiently).toMatchObject([{ state: "TASK_UNREACHABLE" }]);

@@ -4,7 +4,7 @@ import { callJson } from "@drover/lib/framework/test/call-json";
 import { seal } from "@drover/lib/sealed-secret";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vitest";
 import { ChronosApi } from "./test/chronos-api";
 import type { ChronosProcess } from "./test/chronos-process";
 import { startMailServer } from "./test/mail-server";
@@ -32,7 +32,7 @@ afterEach(({ task }) => {
 
 const small = { cpus: 0.1, mem: 32, disk: 1 };
 
-test("a job with an image runs in a container", async () => {
+it("a job with an image runs in a container", async () => {
   const container = {
     type: "DOCKER",
     image: "debian:bookworm-slim",
@@ -46,7 +46,7 @@ test("a job with an image runs in a container", async () => {
   expect(readFileSync(join(cluster.mesos.directory, "in-docker"), "utf8")).toBe("in-docker\n");
 });
 
-test("a failed run is retried up to its limit, and the history lists every attempt", async () => {
+it("a failed run is retried up to its limit, and the history lists every attempt", async () => {
   const command = 'test "$CHRONOS_JOB_RUN_ATTEMPT" = 2';
   await chronos.call("POST", "iso8601", { name: "third", command, schedule: "R1//PT1H", retries: 2, ...small });
   const job = await chronos.succeeded("third", 1, 60_000);
@@ -64,14 +64,14 @@ test("a failed run is retried up to its limit, and the history lists every attem
   expect(taskStatHistory[0]).toMatchObject({ jobName: "third", duration: expect.stringMatching(/^\d+s$/) });
 }, 60_000);
 
-test("the owner of a job that fails is mailed its exit status", async () => {
+it("the owner of a job that fails is mailed its exit status", async () => {
   const job = { name: "broken", command: "exit 3", schedule: "R1//PT1H", retries: 0, owner: "ann@example.com" };
   await chronos.call("POST", "iso8601", { ...job, ...small });
   await waitFor("the mail", () => relay.mails.length > 0, 60_000);
   expect(relay.mails).toMatchObject([{ to: job.owner, text: expect.stringMatching(/'broken' failed!.*status 3/s) }]);
 }, 90_000);
 
-test("a sealed variable is decrypted for the task, and one sealed with another key is rejected", async () => {
+it("a sealed variable is decrypted for the task, and one sealed with another key is rejected", async () => {
   const outputFile = join(cluster.mesos.directory, "sealed");
   const job = { name: "sealed", command: `echo $TOKEN > ${outputFile}`, schedule: "R1//PT1H", ...small };
   const withToken = (value: string) => ({ ...job, environmentVariables: [{ name: "TOKEN", value }] });
@@ -82,7 +82,7 @@ test("a sealed variable is decrypted for the task, and one sealed with another k
   expect(readFileSync(outputFile, "utf8")).toBe("value\n");
 }, 60_000);
 
-test("constraints select the agent", async () => {
+it("constraints select the agent", async () => {
   const outputFile = join(cluster.mesos.directory, "where");
   const job = { name: "where", command: `echo $HOST > ${outputFile}`, schedule: "R1//PT1H", ...small };
   await chronos.call("POST", "iso8601", { ...job, constraints: [["rack", "LIKE", "r2"]] });
@@ -90,7 +90,7 @@ test("constraints select the agent", async () => {
   expect(readFileSync(outputFile, "utf8")).toBe("127.0.0.2\n");
 }, 60_000);
 
-test("an async job of 2.x succeeds when its task reports success", async () => {
+it("an async job of 2.x succeeds when its task reports success", async () => {
   const job = { name: "async", command: "true", async: true, schedule: "R1//PT1H", ...small };
   await chronos.call("PUT", "/scheduler/iso8601", job);
   await waitFor(
@@ -105,7 +105,7 @@ test("an async job of 2.x succeeds when its task reports success", async () => {
   expect((await chronos.call("PUT", `/scheduler/task/${id}`, { statusCode: 0 })).status).toBe(400);
 }, 60_000);
 
-test("a job that is deleted while it runs leaves no task behind", async () => {
+it("a job that is deleted while it runs leaves no task behind", async () => {
   const job = { name: "gone", command: "exec sleep 1234", schedule: "R1//PT1H", ...small };
   await chronos.call("POST", "iso8601", job);
   await waitFor("the task to start", async () => (await chronos.state("gone")) === "1 running", 60_000);
@@ -117,7 +117,7 @@ test("a job that is deleted while it runs leaves no task behind", async () => {
   );
 });
 
-test("a recreated job starts only after the container of the deleted one has left their volume", async () => {
+it("a recreated job starts only after the container of the deleted one has left their volume", async () => {
   const file = (name: string) => join(cluster.mesos.directory, name);
   const volume = `chronos-test-${process.pid}`;
   const container = {
@@ -142,7 +142,7 @@ test("a recreated job starts only after the container of the deleted one has lef
   expect(readFileSync(file("writes"), "utf8")).toMatch(/^(old\n)+new\n$/);
 }, 150_000);
 
-test("a drained run that exits 0 during a leader failover is retried, and starts its child only then", async () => {
+it("a drained run that exits 0 during a leader failover is retried, and starts its child only then", async () => {
   const file = (name: string) => join(cluster.mesos.directory, `drain-${name}`);
   const operator = async (type: string, agentId: string) => {
     const body = { type, [type.toLowerCase()]: { agent_id: { value: agentId } } };
@@ -171,7 +171,7 @@ test("a drained run that exits 0 during a leader failover is retried, and starts
   expect(await history(second)).toMatchObject([{ status: "Success" }, { status: "Fail" }]);
 }, 240_000);
 
-test("data in a newer format is rejected by name and left unchanged", async () => {
+it("data in a newer format is rejected by name and left unchanged", async () => {
   const client = await cluster.mesos.zookeeper.client({ sessionTimeoutMs: 60_000 });
   onTestFinished(() => client.close());
   expect((await client.get("/alone/state")).data.toString()).toBe('{"formatVersion":1}');
@@ -184,7 +184,7 @@ test("data in a newer format is rejected by name and left unchanged", async () =
   await older.process.end("SIGKILL");
 }, 90_000);
 
-test("requests need the password, and a job is disabled after its failure limit", async () => {
+it("requests need the password, and a job is disabled after its failure limit", async () => {
   const strict = await cluster.chronos("/strict", { disable_after_failures: "1", http_credentials: "user:secret" });
   await waitFor("Chronos", async () => (await strict.get("/ping")).status === 200, 60_000);
   const rejected = await strict.get("jobs");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import type { ChronosProcess } from "./test/chronos-process";
 import { TestCluster } from "./test/test-cluster";
 
@@ -60,7 +60,7 @@ async function leaderOf(instances: ChronosProcess[]): Promise<ChronosProcess> {
   );
 }
 
-test("no run is missed or duplicated when leaders crash", async () => {
+it("no run is missed or duplicated when leaders crash", async () => {
   const path = "/dying";
   const instances = [await cluster.chronos(path), await cluster.chronos(path), await cluster.chronos(path)];
   const first = await leaderOf(instances);
@@ -75,7 +75,7 @@ test("no run is missed or duplicated when leaders crash", async () => {
   await expectEachRanOnce("dying", 8, instances);
 }, 180_000);
 
-test("a graceful leader shutdown causes no failed reads", async () => {
+it("a graceful leader shutdown causes no failed reads", async () => {
   const path = "/leaving";
   const instances = [await cluster.chronos(path), await cluster.chronos(path)];
   const first = await leaderOf(instances);
@@ -93,7 +93,7 @@ test("a graceful leader shutdown causes no failed reads", async () => {
   expect((await second.get("leader")).body).toEqual({ leader: `127.0.0.1:${second.process.port}` });
 }, 180_000);
 
-test("a frozen leader is replaced, and becomes a standby when it resumes", async () => {
+it("a frozen leader is replaced, and becomes a standby when it resumes", async () => {
   const path = "/hanging";
   const instances = [await cluster.chronos(path, shortSession), await cluster.chronos(path, shortSession)];
   const first = await leaderOf(instances);
@@ -111,7 +111,7 @@ test("a frozen leader is replaced, and becomes a standby when it resumes", async
   await expectEachRanOnce("hanging", 5, instances);
 }, 180_000);
 
-test("an instance recovers from ZooKeeper session expiry without a restart, and runs due jobs", async () => {
+it("an instance recovers from ZooKeeper session expiry without a restart, and runs due jobs", async () => {
   const chronos = await cluster.chronos("/cut-off", shortSession);
   await chronos.waitUntilReady();
   await chronos.call("POST", "iso8601", loggingJob("cut-off", "R/2024-01-01T00:00:00Z/PT1S"));
@@ -129,7 +129,7 @@ test("an instance recovers from ZooKeeper session expiry without a restart, and 
   expect(new Set(runs).size).toBe(runs.length);
 }, 180_000);
 
-test("Chronos can start before ZooKeeper", async () => {
+it("Chronos can start before ZooKeeper", async () => {
   await cluster.mesos.zookeeper.stop();
   const chronos = await cluster.chronos("/early");
   await waitFor("the first response", async () => (await chronos.get("/ping")).status === 500);

@@ -1,9 +1,9 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { readSettings } from "./settings";
 
 const minimal = ["--master", "zk://h:2181/mesos"];
 
-test("reads flags from arguments, as upstream's image does, or from variables", () => {
+it("reads flags from arguments, as upstream's image does, or from variables", () => {
   const args = [...minimal, "--zk_hosts", "a:1,b", "--failure_retry=5", "--mesos_checkpoint", "--hostname", "h"];
   expect(readSettings(args, { PORT0: "4400", PORT1: "4401", LIBPROCESS_IP: "1.2.3.4" })).toMatchObject({
     zk_hosts: ["a:1", "b:2181"],
@@ -21,7 +21,7 @@ test("reads flags from arguments, as upstream's image does, or from variables", 
   });
 });
 
-test.each([
+it.each([
   [[...minimal, "--zk_hosts", "zk://u:secret@h:1/x"], /zk_auth/],
   [[...minimal, "--slack_url", "http://x"], /slack_url: not supported/],
   [[...minimal, "--mesos_task_cpu", "0"], /greater than 0/],

@@ -1,6 +1,6 @@
 import http from "node:http";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
 import { TestCluster, webServer } from "./test/test-cluster";
 
@@ -27,7 +27,7 @@ describe("three Marathons", () => {
   const credentials = { MARATHON_HTTP_CREDENTIALS: "user:secret" };
   const login = { Authorization: `Basic ${Buffer.from("user:secret").toString("base64")}` };
 
-  test("standbys proxy to the leader, and the next leader keeps all tasks and finishes deployments", async () => {
+  it("standbys proxy to the leader, and the next leader keeps all tasks and finishes deployments", async () => {
     const [first, second] = [await cluster.marathon(path, credentials), await cluster.marathon(path, credentials)];
     expect((await second.get("/v2/apps")).status).toBe(401);
     await waitFor("the leader", async () => (await second.get("/v2/deployments", login)).status === 200);
@@ -78,7 +78,7 @@ describe("three Marathons", () => {
   }, 180_000);
 });
 
-test("an unreachable task is replaced, and killed when its agent returns", async () => {
+it("an unreachable task is replaced, and killed when its agent returns", async () => {
   const marathon = await cluster.marathon("/lost");
   await marathon.waitUntilLeader();
   await marathon.call("POST", "/v2/apps", { id: "/lone", cmd: webServer, ...small });
@@ -100,7 +100,7 @@ test("an unreachable task is replaced, and killed when its agent returns", async
   expect(await marathon.running("/lone")).toHaveLength(1);
 }, 180_000);
 
-test("tasks survive a master failover, and the leader's exit after losing ZooKeeper", async () => {
+it("tasks survive a master failover, and the leader's exit after losing ZooKeeper", async () => {
   const marathon = await cluster.marathon("/masters", { MARATHON_ZK_SESSION_TIMEOUT: "3000" });
   await marathon.waitUntilLeader();
   await marathon.call("POST", "/v2/apps", { id: "/kept", cmd: webServer, ...small });
@@ -122,7 +122,7 @@ test("tasks survive a master failover, and the leader's exit after losing ZooKee
   await cluster.mesos.replaceMaster();
 }, 180_000);
 
-test("a rolling upgrade survives a leader failover without losing or duplicating tasks", async () => {
+it("a rolling upgrade survives a leader failover without losing or duplicating tasks", async () => {
   const [first, second] = [await cluster.marathon("/upgrade"), await cluster.marathon("/upgrade")];
   const query = (path: string) => second.get(path);
   await waitFor("a leader", async () => (await query("/v2/deployments")).status === 200, 30_000);
@@ -157,7 +157,7 @@ test("a rolling upgrade survives a leader failover without losing or duplicating
   expect(idsOf(inMesos)).toEqual(idsOf(after));
 }, 180_000);
 
-test("a new leader loads 1,500 apps", async () => {
+it("a new leader loads 1,500 apps", async () => {
   const first = await cluster.marathon("/crowd");
   await first.waitUntilLeader();
   const apps = Array.from({ length: 1_500 }, (_, number) => ({ id: `app-${number}`, cmd: "sleep 1000", instances: 0 }));

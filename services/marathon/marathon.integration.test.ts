@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor, waitForStatus } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { MarathonProcess } from "./test/marathon-process";
 import { TestCluster, webServer } from "./test/test-cluster";
 
@@ -70,7 +70,7 @@ describe("a single Marathon", () => {
     await deployed(id);
   }
 
-  test("an app becomes healthy, and a killed task is replaced", async () => {
+  it("an app becomes healthy, and a killed task is replaced", async () => {
     const app = { id: "/web", cmd: webServer, ...small, instances: 2, healthChecks: [httpCheck] };
     const created = await marathon.call("POST", "/v2/apps", app);
     expect(created.status).toBe(201);
@@ -91,7 +91,7 @@ describe("a single Marathon", () => {
     expect((await marathon.get("/v2/apps/web")).status).toBe(404);
   });
 
-  test("a pod in bridge mode becomes healthy and responds on its host port", async () => {
+  it("a pod in bridge mode becomes healthy and responds on its host port", async () => {
     const web = {
       name: "web",
       resources: small,
@@ -110,7 +110,7 @@ describe("a single Marathon", () => {
     await marathon.waitForDeployments();
   });
 
-  test("a container of type MESOS can run an image", async () => {
+  it("a container of type MESOS can run an image", async () => {
     const container = {
       type: "MESOS",
       docker: { image: "debian:bookworm-slim" },
@@ -121,7 +121,7 @@ describe("a single Marathon", () => {
     await remove("/universal");
   });
 
-  test("in bridge mode, $PORT0 is the host port for the task and its health check", async () => {
+  it("in bridge mode, $PORT0 is the host port for the task and its health check", async () => {
     const command = { value: "bash -c 'test $PORT0 != 80 && test $PORT_80 = $PORT0'" };
     const container = {
       type: "mesos",
@@ -141,7 +141,7 @@ describe("a single Marathon", () => {
     await remove("/ports");
   });
 
-  test("a Docker app in bridge mode runs from the format before Marathon 1.5", async () => {
+  it("a Docker app in bridge mode runs from the format before Marathon 1.5", async () => {
     const tasks = await run({
       id: "/demo",
       cmd: serverInImage,
@@ -170,7 +170,7 @@ describe("a single Marathon", () => {
     await remove("/demo");
   });
 
-  test("a secret reaches its task, and is not exposed by Marathon, Mesos or ZooKeeper", async () => {
+  it("a secret reaches its task, and is not exposed by Marathon, Mesos or ZooKeeper", async () => {
     const value = "known-to-the-task";
     const { source } = (await marathon.call("POST", "/v2/secrets", { value })).body;
     const seen = join(cluster.mesos.directory, "seen");
@@ -200,7 +200,7 @@ describe("a single Marathon", () => {
     await remove("/secret");
   });
 
-  test("a persistent volume whose app is left out of its group is kept until it is released", async () => {
+  it("a persistent volume whose app is left out of its group is kept until it is released", async () => {
     const container = { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 8 } }] };
     const [task] = await run({ id: "/shop/db", role: "shop", cmd: "exec sleep 1000", ...small, container });
     const volumes = async () => (await marathon.get("/v2/persistent-volumes")).body.volumes;
@@ -216,7 +216,7 @@ describe("a single Marathon", () => {
   });
 
   // These tests mostly wait for checks and grace periods, and each reads only its own apps.
-  test.concurrent("an unhealthy task is replaced, and a failing task gets launch backoff", async () => {
+  it.concurrent("an unhealthy task is replaced, and a failing task gets launch backoff", async () => {
     const [task] = await run({ id: "/unhealthy", cmd: webServer, ...small, healthChecks: [httpCheck] });
     const agent = cluster.mesos.agents.find((_, index) => task?.host === `127.0.0.${index + 1}`);
     const sandbox = (
@@ -241,7 +241,7 @@ describe("a single Marathon", () => {
     await remove("/fails");
   });
 
-  test.concurrent("the leader runs TCP checks; the agent runs command checks and kills on failure", async () => {
+  it.concurrent("the leader runs TCP checks; the agent runs command checks and kills on failure", async () => {
     const times = { gracePeriodSeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 1 };
     await run({
       id: "/tcp",
@@ -263,7 +263,7 @@ describe("a single Marathon", () => {
     await remove("/command");
   });
 
-  test.concurrent("a restart starts the next task only after a slow one has stopped using its volume", async () => {
+  it.concurrent("a restart starts the next task only after a slow one has stopped using its volume", async () => {
     const journal = join(cluster.mesos.directory, "journal");
     mkdirSync(journal);
     const container = {
@@ -280,7 +280,7 @@ describe("a single Marathon", () => {
     await remove("/writer");
   });
 
-  test.concurrent("a deployment waits for readiness checks", async () => {
+  it.concurrent("a deployment waits for readiness checks", async () => {
     const readinessChecks = [{ portName: "api", path: "/", intervalSeconds: 1, httpStatusCodesForReady: [204] }];
     const portDefinitions = [{ port: 0, name: "api" }];
     const app = { id: "/ready", cmd: webServer, ...small, portDefinitions, readinessChecks };

@@ -1,10 +1,10 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { configView } from "./api/info-view";
 import { mesosCredentials, readSettings } from "./settings";
 
 const minimal = { MARATHON_MASTER: "zk://h:2181/mesos" };
 
-test("uses upstream's defaults, and reports unknown variables as ignored", () => {
+it("uses upstream's defaults, and reports unknown variables as ignored", () => {
   const { settings, ignored } = readSettings({ ...minimal, MARATHON_EVENT_SUBSCRIBER: "http_callback", OTHER: "x" });
   expect(settings).toMatchObject({
     zk: { servers: ["localhost:2181"], path: "/marathon" },
@@ -20,7 +20,7 @@ test("uses upstream's defaults, and reports unknown variables as ignored", () =>
   expect(ignored).toEqual(["MARATHON_EVENT_SUBSCRIBER"]);
 });
 
-test("parses switches, credentials and features", () => {
+it("parses switches, credentials and features", () => {
   const { settings } = readSettings({
     ...minimal,
     MARATHON_DISABLE_CHECKPOINT: "",
@@ -33,7 +33,7 @@ test("parses switches, credentials and features", () => {
   expect([...settings.enable_features]).toEqual(["task_killing", "external_volumes"]);
 });
 
-test.each([
+it.each([
   [{}, "MARATHON_MASTER is required"],
   [{ ...minimal, MARATHON_HTTP_PORT: "x" }, "MARATHON_HTTP_PORT"],
   [{ ...minimal, MARATHON_ENABLE_FEATURES: "magic" }, "unsupported features magic"],
@@ -45,12 +45,12 @@ test.each([
   expect(() => readSettings(environment)).toThrow(message);
 });
 
-test("rejects authentication without a principal or secret", () => {
+it("rejects authentication without a principal or secret", () => {
   const { settings } = readSettings({ ...minimal, MARATHON_MESOS_AUTHENTICATION: "" });
   expect(() => mesosCredentials(settings)).toThrow("MARATHON_MESOS_AUTHENTICATION_PRINCIPAL");
 });
 
-test("the settings are shown without passwords", () => {
+it("the settings are shown without passwords", () => {
   const { settings } = readSettings({
     MARATHON_MASTER: "zk://u:hidden@h:2181/mesos",
     MARATHON_ZK: "zk://u:hidden@h:2181/marathon",

@@ -5,7 +5,7 @@ import { RecordDecoder } from "@drover/lib/mesos/recordio";
 import { MesosAgent, MesosMaster } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { Commands } from "./test/commands";
 
 let master: MesosMaster;
@@ -65,7 +65,7 @@ function outputOf(call: object, onOutput = () => {}): Promise<string> {
   });
 }
 
-test("a task survives an agent crash and is recovered", async () => {
+it("a task survives an agent crash and is recovered", async () => {
   const { container_status } = await commands.run("long-running", "exec sleep 600");
   await agent.end("SIGKILL");
   agent.start();
@@ -77,11 +77,11 @@ test("a task survives an agent crash and is recovered", async () => {
   await commands.state("long-running", "TASK_KILLED");
 }, 120_000);
 
-test("--firewall_rules blocks the listed paths", async () => {
+it("--firewall_rules blocks the listed paths", async () => {
   expect((await agent.get("/flags")).status).toBe(403);
 });
 
-test("an attached client receives a container's output", async () => {
+it("an attached client receives a container's output", async () => {
   const { container_status } = await commands.run("parent", "exec sleep 600");
   const container_id = { value: "attached", parent: { value: container_status?.container_id?.value } };
   const stop = join(agent.workDir, "stop");
@@ -92,7 +92,7 @@ test("an attached client receives a container's output", async () => {
   expect(await outputOf(attach, () => writeFileSync(stop, ""))).toContain("line");
 }, 60_000);
 
-test("a nested container session streams stdout and stderr", async () => {
+it("a nested container session streams stdout and stderr", async () => {
   const { container_status } = await commands.run("host", "exec sleep 600");
   const parent = { value: container_status?.container_id?.value };
   expect((await agent.get("/containerizer/debug")).status).toBe(200);

@@ -5,7 +5,7 @@ import { leaderOf, MesosAgent, MesosMaster } from "@drover/lib/test/mesos-proces
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { Commands } from "./test/commands";
 
 const folder = mkdtempSync(join(tmpdir(), "mesos-failover-"));
@@ -43,7 +43,7 @@ afterEach(({ task }) => {
   if (task.result?.state === "fail") process.stdout.write([...masters, agent].map(({ output }) => output).join("\n"));
 });
 
-test("on SIGTERM the leader steps down before its session expires, and the next leader recovers the tasks", async () => {
+it("on SIGTERM the leader steps down before its session expires, and the next leader recovers the tasks", async () => {
   await commands.run("long-running", "sleep 600");
   const first = await leaderOf(masters);
   await first.end("SIGTERM");
@@ -61,7 +61,7 @@ test("on SIGTERM the leader steps down before its session expires, and the next 
   await commands.state("long-running", "TASK_KILLED");
 }, 150_000);
 
-test("--agent_removal_rate_limit applies to agents that become unreachable together", async ({ onTestFinished }) => {
+it("--agent_removal_rate_limit applies to agents that become unreachable together", async ({ onTestFinished }) => {
   const programs = await mesosPrograms();
   const master = await MesosMaster.start(programs, {
     MESOS_REGISTRY: "in_memory",

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 
 let programs: string;
 beforeAll(async () => {
@@ -12,14 +12,14 @@ function run(program: string, args: string[], env: Record<string, string> = {}) 
   return spawnSync(join(programs, program), args, { env, encoding: "utf8", timeout: 30_000 });
 }
 
-test("--version and --help print and exit", () => {
+it("--version and --help print and exit", () => {
   expect(run("mesos-agent", ["--version"]).stdout).toBe("mesos 1.11.0\n");
   const { status, stdout } = run("mesos-master", ["--help"]);
   expect(status).toBe(0);
   expect(stdout).toContain("--max_agent_ping_timeouts=VALUE");
 });
 
-test.each([
+it.each([
   ["mesos-master", ["--role_sorter=random"], {}, "--role_sorter=random is not supported"],
   ["mesos-master", ["--typo=1"], {}, "unknown flag 'typo'"],
   ["mesos-master", [], { MESOS_ALLOCATOR: "mine" }, "--allocator=mine is not supported"],

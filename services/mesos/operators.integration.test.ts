@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { MesosAgent, MesosMaster } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { Commands } from "./test/commands";
 
 const folder = mkdtempSync(join(tmpdir(), "mesos-operators-"));
@@ -81,7 +81,7 @@ async function call({ principal, secret }: typeof operator, type: string, body: 
   return { status: response.status, body: text.startsWith("{") ? JSON.parse(text)[type.toLowerCase()] : text };
 }
 
-test("requires authentication, and enforces the ACLs for frameworks", async () => {
+it("requires authentication, and enforces the ACLs for frameworks", async () => {
   expect((await master.get("/state")).status).toBe(401);
   expect((await call({ ...guest, secret: "wrong" }, "GET_AGENTS")).status).toBe(401);
   await waitFor("the agent", async () => (await call(guest, "GET_AGENTS")).body.agents?.length === 1, 30_000);
@@ -92,7 +92,7 @@ test("requires authentication, and enforces the ACLs for frameworks", async () =
   await refused?.end();
 }, 120_000);
 
-test("only the operator may change weights and quotas, schedule maintenance and drain agents", async () => {
+it("only the operator may change weights and quotas, schedule maintenance and drain agents", async () => {
   const weights = { weight_infos: [{ role: "play", weight: 2.5 }] };
   expect((await call(guest, "UPDATE_WEIGHTS", weights)).status).toBe(403);
   expect((await call(operator, "UPDATE_WEIGHTS", weights)).status).toBe(200);

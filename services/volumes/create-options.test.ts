@@ -1,8 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { parseCreateOptions } from "./create-options";
 import { canonicalName } from "./volume-name";
 
-test.each([
+it.each([
   "",
   "..",
   "a..b",
@@ -26,11 +26,11 @@ test.each([
   );
 });
 
-test("volume names are case-insensitive", () => {
+it("volume names are case-insensitive", () => {
   expect(canonicalName("PgData-1.main_2")).toBe("pgdata-1.main_2");
 });
 
-test.each([
+it.each([
   [{ size: "0" }, 'size "0" is invalid: use whole GB from 1 to 65536'],
   [{ size: "-1" }, 'size "-1" is invalid'],
   [{ size: "99999999999999999999" }, 'size "99999999999999999999" is invalid'],
@@ -51,7 +51,7 @@ test.each([
   expect(() => parseCreateOptions("v", options, 16)).toThrow(message);
 });
 
-test("options have defaults, and REX-Ray's names work", () => {
+it("options have defaults, and REX-Ray's names work", () => {
   expect(parseCreateOptions("v", {}, 16)).toEqual({ name: "v", sizeGb: 16, fs: "ext4", encrypted: false });
   expect(parseCreateOptions("v", { size: "5", volumeType: "ssd", newFsType: "xfs", encrypted: "true" }, 16)).toEqual({
     name: "v",

@@ -9,7 +9,7 @@ import { createLogger } from "@drover/lib/log";
 import { waitFor } from "@drover/lib/test/wait";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import { ZookeeperClient } from "@drover/lib/zookeeper/client";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import type { Backend, CloudVolume, VolumeSpec } from "./cloud/backend";
 import { ask, controlApi } from "./control";
 import { Driver } from "./driver";
@@ -91,19 +91,19 @@ beforeEach(() => {
 });
 afterEach(() => leases.stop());
 
-test("rejects an encrypted volume when an unencrypted one of that name exists", async () => {
+it("rejects an encrypted volume when an unencrypted one of that name exists", async () => {
   await driver.create(spec);
   await expect(driver.create({ ...spec, encrypted: true })).rejects.toThrow("volume v exists and is not encrypted");
 });
 
-test("a volume that a dead slave has left attached can be removed", async () => {
+it("a volume that a dead slave has left attached can be removed", async () => {
   cloud.attached(["dead"]);
   await driver.remove("v");
   expect(cloud.forced).toEqual(["dead"]);
   expect(cloud.volume).toBeUndefined();
 });
 
-test("a volume whose lease is lost while it is attached does not stay attached", async () => {
+it("a volume whose lease is lost while it is attached does not stay attached", async () => {
   const other = await zookeeper.client();
   cloud.whileAttaching = async () => {
     await other.remove("/volumes/leases/v");
@@ -117,14 +117,14 @@ test("a volume whose lease is lost while it is attached does not stay attached",
   }
 });
 
-test("fencing releases the lease even when the cloud does not detach the volume", async () => {
+it("fencing releases the lease even when the cloud does not detach the volume", async () => {
   await driver.mount("v", "1");
   cloud.detach = () => Promise.reject(new Error("no answer"));
   await driver.fence("v", performance.now());
   expect(driver.path("v")).toBeUndefined();
 });
 
-test("a mount that Docker gave up on releases its lease and its attachment", async () => {
+it("a mount that Docker gave up on releases its lease and its attachment", async () => {
   const folder = await mkdtemp(join(tmpdir(), "volumes-"));
   const socketPath = join(folder, "rexray.sock");
   const plugin = pluginApi({ name: "rexray", owners: new VolumeOwners(), driver, defaultSizeGb: 1, log });
@@ -146,14 +146,14 @@ test("a mount that Docker gave up on releases its lease and its attachment", asy
   }
 });
 
-test("a failed mount releases its lease even when the cloud does not detach the volume", async () => {
+it("a failed mount releases its lease even when the cloud does not detach the volume", async () => {
   cloud.whileAttaching = () => Promise.reject(new Error("the disk did not appear"));
   cloud.detach = () => Promise.reject(new Error("no answer"));
   await expect(driver.mount("v", "1")).rejects.toThrow("the disk did not appear");
   expect(await leases.holders()).toEqual(new Map());
 });
 
-test("a lease whose release ZooKeeper missed is released later", async () => {
+it("a lease whose release ZooKeeper missed is released later", async () => {
   await leases.acquire("v", 30_000);
   const remove = vi.spyOn(ZookeeperClient.prototype, "remove").mockRejectedValueOnce(new Error("connection lost"));
   try {
@@ -165,14 +165,14 @@ test("a lease whose release ZooKeeper missed is released later", async () => {
   }
 });
 
-test("let-go detaches unused volumes and names one that is in use", async () => {
+it("let-go detaches unused volumes and names one that is in use", async () => {
   await driver.mount("v", "1");
   await driver.letGoOfAll();
   expect(cloud.volume?.attachedTo).toEqual([]);
   expect(leases.holds("v")).toBe(false);
 });
 
-test("another slave waits for a lease while its holder attaches or detaches, but not while a container has it", async () => {
+it("another slave waits for a lease while its holder attaches or detaches, but not while a container has it", async () => {
   const at = { servers: [zookeeper.server], path: "/volumes" };
   const other = new Leases({ zookeeper: at, slave: "slave-001", graceMs: 6_000, onLost: async () => {}, log });
   other.start();
@@ -199,7 +199,7 @@ test("another slave waits for a lease while its holder attaches or detaches, but
   expect(await outcomes[1]).toBe("acquired");
 });
 
-test("the commands create and remove are not bound by Docker's timeouts, and can be repeated", async () => {
+it("the commands create and remove are not bound by Docker's timeouts, and can be repeated", async () => {
   const folder = await mkdtemp(join(tmpdir(), "volumes-"));
   const socket = join(folder, "control.sock");
   const server = await listenOnSocket(controlApi(driver, 16).handle, socket);
@@ -219,7 +219,7 @@ test("the commands create and remove are not bound by Docker's timeouts, and can
   expect(cloud.volume).toMatchObject({ name: "v", snapshot: "before", sizeGb: 500, fs: "xfs" });
 });
 
-test("the heartbeat is a transaction, because a partitioned server still answers reads", async () => {
+it("the heartbeat is a transaction, because a partitioned server still answers reads", async () => {
   const before = await transactions();
   await leases.acquire("v", 5_000);
   // The session and up to four nodes account for some transactions. The rest are heartbeats.

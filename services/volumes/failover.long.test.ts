@@ -1,6 +1,6 @@
 import type { Link } from "@drover/lib/test/link";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
@@ -48,7 +48,7 @@ async function acknowledged(slave: TestSlave): Promise<number> {
   return Number((await slave.sh("docker logs --tail 1 writer")).trim());
 }
 
-test("a slave that cannot reach ZooKeeper stops its container and unmounts before another can have the lease", async () => {
+it("a slave that cannot reach ZooKeeper stops its container and unmounts before another can have the lease", async () => {
   const [old, other, link] = pair();
   await old.run("parted", writer, "-d", "--name=writer");
   await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
@@ -70,7 +70,7 @@ test("a slave that cannot reach ZooKeeper stops its container and unmounts befor
   expect(await old.run("parted", `${whole} | /bin/busybox wc -l`, "--rm")).toBe(await rows);
 }, 180_000);
 
-test("a slave that was frozen and comes back cannot write", async () => {
+it("a slave that was frozen and comes back cannot write", async () => {
   const [old, other] = pair();
   await old.run("frozen", writer, "-d", "--name=writer");
   await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
@@ -92,7 +92,7 @@ test("a slave that was frozen and comes back cannot write", async () => {
   expect(await other.run("frozen", lastRow, "--rm")).toBe("taken");
 }, 180_000);
 
-test("a slave that dies loses the volume to the next, with every row it has acknowledged", async () => {
+it("a slave that dies loses the volume to the next, with every row it has acknowledged", async () => {
   const [old, other] = pair();
   await old.run("moved", writer, "-d", "--name=writer");
   await waitFor("rows", async () => (await acknowledged(old)) > 5, 60_000);
@@ -104,7 +104,7 @@ test("a slave that dies loses the volume to the next, with every row it has ackn
   await old.sh("docker rm -f writer");
 }, 180_000);
 
-test(`${forcedMoves} forced moves leave one mount, one attachment, and every row`, async () => {
+it(`${forcedMoves} forced moves leave one mount, one attachment, and every row`, async () => {
   const both = pair().slice(0, 2) as [TestSlave, TestSlave];
   await both[0].call("VolumeDriver.Create", { Name: "ball" });
   let holder = both[0];

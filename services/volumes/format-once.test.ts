@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import type { FormatRecord } from "./cloud/backend";
 import { LoopBackend } from "./cloud/loop/loop-backend";
 import { formatOnce } from "./format-once";
@@ -46,7 +46,7 @@ async function overwriteStart(bytes: Buffer): Promise<void> {
 const recorded = async () => (await store.find("v"))?.formatted;
 const formatWithoutRecord = () => command("mkfs.ext4", ["-q", device]);
 
-test("a new volume is formatted once, and never again even when it reads as zeros", async () => {
+it("a new volume is formatted once, and never again even when it reads as zeros", async () => {
   expect(await prepare()).toEqual({ fs: "ext4", isNew: true });
   expect(await prepare()).toEqual({ fs: "ext4", isNew: false });
   await command("truncate", ["--size=0", device]);
@@ -55,14 +55,14 @@ test("a new volume is formatted once, and never again even when it reads as zero
   expect(await probe(device)).toBeUndefined();
 });
 
-test("a volume that was removed and created again is new", async () => {
+it("a volume that was removed and created again is new", async () => {
   await prepare();
   await store.remove({ ...spec, id: "v", attachedTo: [] });
   await store.create(spec);
   expect(await prepare()).toMatchObject({ isNew: true });
 });
 
-test("a volume from an earlier release gets its record, and still mounts when that fails", async () => {
+it("a volume from an earlier release gets its record, and still mounts when that fails", async () => {
   await formatWithoutRecord();
   expect(await prepare("ext4")).toMatchObject({ isNew: false });
   expect(await recorded()).toBeUndefined();
@@ -70,7 +70,7 @@ test("a volume from an earlier release gets its record, and still mounts when th
   expect(await recorded()).toBe("ext4");
 });
 
-test.each([
+it.each([
   ["4 kB are zeroed", () => Buffer.alloc(4096)],
   ["64 MB are zeroed", () => Buffer.alloc(64 * mib)],
   ["64 MB are noise", () => randomBytes(64 * mib)],
@@ -81,24 +81,24 @@ test.each([
   expect(await recorded()).toBeUndefined();
 });
 
-test("a new encrypted volume, which reads as noise, is formatted", async () => {
+it("a new encrypted volume, which reads as noise, is formatted", async () => {
   await overwriteStart(randomBytes(20 * mib));
   expect(await prepare()).toMatchObject({ isNew: true });
 });
 
-test("nothing is written before the start of the format is recorded", async () => {
+it("nothing is written before the start of the format is recorded", async () => {
   await expect(prepare("started")).rejects.toThrow("interrupted");
   expect(await probe(device)).toBeUndefined();
 });
 
-test("a format that was interrupted before its signature is repeated", async () => {
+it("a format that was interrupted before its signature is repeated", async () => {
   await expect(prepare("ext4")).rejects.toThrow("interrupted");
   await overwriteStart(Buffer.alloc(4096));
   expect(await prepare()).toMatchObject({ isNew: true });
   expect(await recorded()).toBe("ext4");
 });
 
-test("a finished format is kept, and is not mounted until it is recorded", async () => {
+it("a finished format is kept, and is not mounted until it is recorded", async () => {
   await expect(prepare("ext4")).rejects.toThrow("interrupted");
   await expect(prepare("ext4")).rejects.toThrow("interrupted");
   expect(await prepare()).toMatchObject({ isNew: false });

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { ActiveContainer } from "./docker-engine";
 import { Occupancy } from "./occupancy";
 
@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-test.each<[string, number[], ActiveContainer[] | Error, string | undefined]>([
+it.each<[string, number[], ActiveContainer[] | Error, string | undefined]>([
   ["a second path of the starting container", [], [starting("a")], undefined],
   ["docker cp on the running container", [7], [copiedFrom], undefined],
   ["the creation of a container after the first one failed to start", [], [], undefined],
@@ -38,12 +38,12 @@ test.each<[string, number[], ActiveContainer[] | Error, string | undefined]>([
   expect(await occupancy.conflict()).toEqual(conflict && expect.stringContaining(conflict));
 });
 
-test("a free volume is granted without Docker, whose API is down while it restarts containers", async () => {
+it("a free volume is granted without Docker, whose API is down while it restarts containers", async () => {
   containers = new Error("timeout");
   expect(await occupancy.conflict()).toBeUndefined();
 });
 
-test("the Unmount of docker cp does not end its container's mount, which has the same id", async () => {
+it("the Unmount of docker cp does not end its container's mount, which has the same id", async () => {
   occupancy.grant("1");
   occupancy.grant("1");
   occupancy.release("1");
@@ -52,7 +52,7 @@ test("the Unmount of docker cp does not end its container's mount, which has the
   expect(await occupancy.isVacant()).toBe(true);
 });
 
-test("a volume is vacant once its container has exited without an Unmount call", async () => {
+it("a volume is vacant once its container has exited without an Unmount call", async () => {
   occupancy.grant("1");
   processes = [7];
   expect(await occupancy.isVacant()).toBe(false);
@@ -60,7 +60,7 @@ test("a volume is vacant once its container has exited without an Unmount call",
   expect(await occupancy.isVacant()).toBe(true);
 });
 
-test("a mount whose container never ran expires, but not while that container is starting", async () => {
+it("a mount whose container never ran expires, but not while that container is starting", async () => {
   occupancy.grant("1");
   expect(await occupancy.isVacant()).toBe(false);
   vi.advanceTimersByTime(600_000);
@@ -70,7 +70,7 @@ test("a mount whose container never ran expires, but not while that container is
   expect(await occupancy.isVacant()).toBe(true);
 });
 
-test("a restarted driver protects a container that was starting", async () => {
+it("a restarted driver protects a container that was starting", async () => {
   occupancy.inherit();
   containers = [starting("a"), starting("b")];
   expect(await occupancy.conflict()).toContain("a and b are starting");

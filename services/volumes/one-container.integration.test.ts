@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
@@ -22,7 +22,7 @@ async function running(label: string): Promise<string[]> {
   return (await slave.sh(`docker ps --filter=label=${label} --format '{{.Names}}'`)).split("\n").filter(Boolean);
 }
 
-test("containers that start at the same time never run together", async () => {
+it("containers that start at the same time never run together", async () => {
   await slave.sh("docker volume create -d rexray race");
   const script = "/bin/busybox mkdir /data/lock && sleep 1 && /bin/busybox rmdir /data/lock || echo overlap";
   const attempts = await Promise.allSettled([1, 2, 3].map(() => slave.run("race", script, "--rm")));
@@ -42,7 +42,7 @@ describe.concurrent("with a restarted driver", () => {
     await slave.startDriver();
   });
 
-  test("a second container is rejected under either driver name and spelling", async () => {
+  it("a second container is rejected under either driver name and spelling", async () => {
     const attempts = await Promise.allSettled([
       slave.sh(`${run} -d --label=db -v db:/data ${sleeper}`),
       slave.sh(`${run} -d --label=db --volume-driver=drover -v DB:/data:ro ${sleeper}`),
@@ -56,7 +56,7 @@ describe.concurrent("with a restarted driver", () => {
     expect(await slave.sh("docker cp first:/data/file - | tar -xO")).toBe("kept");
   });
 
-  test("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {
+  it("one container can mount a volume twice, be copied from, be entered and be restarted", async () => {
     await slave.run(
       "twice",
       "echo same >/data/file; sleep 600",
@@ -73,7 +73,7 @@ describe.concurrent("with a restarted driver", () => {
     await slave.released("twice");
   });
 
-  test("a mount whose Unmount never comes blocks neither the next container nor other slaves", async () => {
+  it("a mount whose Unmount never comes blocks neither the next container nor other slaves", async () => {
     await slave.run("orphan", "sleep 600", "-d", "--name=dead");
     await slave.call("VolumeDriver.Mount", { Name: "orphan", ID: "unanswered" });
     await slave.sh("docker kill dead");
@@ -85,7 +85,7 @@ describe.concurrent("with a restarted driver", () => {
     await slave.released("orphan");
   });
 
-  test("a volume that is grown from outside the slave grows under its running container", async () => {
+  it("a volume that is grown from outside the slave grows under its running container", async () => {
     await slave.control("store make growing size=1 fs=xfs");
     await slave.run("growing", "sleep 600", "-d", "--name=user");
     await slave.control("store make growing size=3 fs=xfs");

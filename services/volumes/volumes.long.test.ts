@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
@@ -23,7 +23,7 @@ const unused = (volume: string) =>
     60_000,
   );
 
-test.each([
+it.each([
   ["ext4", "drover"],
   ["xfs", "rexray"],
 ])("Docker creates, uses and removes a volume with %s through the driver %s", async (fs, driver) => {
@@ -44,7 +44,7 @@ test.each([
   expect(await slave.call("VolumeDriver.Get", { Name: name })).toMatchObject({ Err: `there is no volume ${name}` });
 });
 
-test("a volume that Docker inspected before its first use works with the driver rexray", async () => {
+it("a volume that Docker inspected before its first use works with the driver rexray", async () => {
   // Docker asks the two names in random order.
   const names = Array.from({ length: 8 }, (_, index) => `seen-${index}`);
   for (const name of names) await slave.call("VolumeDriver.Create", { Name: name });
@@ -58,7 +58,7 @@ test("a volume that Docker inspected before its first use works with the driver 
   }
 }, 180_000);
 
-test("invalid requests name their cause and create nothing", async () => {
+it("invalid requests name their cause and create nothing", async () => {
   const create = (Name: unknown, Opts: object = {}) => slave.call("VolumeDriver.Create", { Name, Opts });
   for (const name of ["..", "../x", "a/b", "a;id", "$(id)", "a b", "a".repeat(300), ""]) {
     expect((await create(name)).Err).toContain(`volume name ${JSON.stringify(name).slice(0, 80)} is invalid`);
@@ -75,7 +75,7 @@ test("invalid requests name their cause and create nothing", async () => {
   expect(await slave.sh("ls -A /var/lib/drover/block-store/volumes")).toBe("");
 });
 
-test("a volume in use cannot be removed, and an unknown Unmount is harmless", async () => {
+it("a volume in use cannot be removed, and an unknown Unmount is harmless", async () => {
   await slave.run("used", "sleep 600", "-d", "--name=one");
   expect(await slave.call("VolumeDriver.Unmount", { Name: "used", ID: "unknown" })).toEqual({ Err: "" });
   expect((await slave.call("VolumeDriver.Remove", { Name: "used" })).Err).toContain("in use on this slave");
@@ -85,7 +85,7 @@ test("a volume in use cannot be removed, and an unknown Unmount is harmless", as
   await slave.sh("docker volume rm used");
 });
 
-test("a container that outlives its Docker engine keeps the volume, and one that dies with it does not", async () => {
+it("a container that outlives its Docker engine keeps the volume, and one that dies with it does not", async () => {
   await slave.killEngine("--live-restore");
   await slave.run("restored", "echo kept >/data/file; sleep 600", "-d", "--name=survivor");
   await slave.killEngine("--live-restore");
@@ -97,7 +97,7 @@ test("a container that outlives its Docker engine keeps the volume, and one that
   await slave.sh("docker rm survivor; docker volume rm restored");
 }, 240_000);
 
-test.each(["ext4", "xfs"])("a damaged %s volume is not formatted again, and fsck recovers its files", async (fs) => {
+it.each(["ext4", "xfs"])("a damaged %s volume is not formatted again, and fsck recovers its files", async (fs) => {
   const name = `damaged-${fs}`;
   await slave.sh(`docker volume create -d rexray -o fs=${fs} ${name}`);
   await slave.run(name, "echo precious >/data/file", "--rm");
@@ -112,7 +112,7 @@ test.each(["ext4", "xfs"])("a damaged %s volume is not formatted again, and fsck
   await slave.sh(`docker volume rm ${name}`);
 });
 
-test("an interrupted mkfs.xfs is repeated although it has written its signature", async () => {
+it("an interrupted mkfs.xfs is repeated although it has written its signature", async () => {
   await slave.sh("docker volume create -d rexray -o fs=xfs unfinished");
   await slave.sh(`cd ${slave.folderOf("unfinished")}
     sed -i 's/^{/{"formatted":"started",/' volume.json
@@ -122,7 +122,7 @@ test("an interrupted mkfs.xfs is repeated although it has written its signature"
   await slave.sh("docker volume rm unfinished");
 });
 
-test("a damaged xfs volume from an earlier release, which has no format record, is not formatted", async () => {
+it("a damaged xfs volume from an earlier release, which has no format record, is not formatted", async () => {
   await slave.sh("docker volume create -d rexray -o fs=xfs legacy");
   await slave.sh(`cd ${slave.folderOf("legacy")}
     mkfs.xfs -q disk.img && dd if=/dev/zero of=disk.img bs=1M count=64 conv=notrunc`);
@@ -130,7 +130,7 @@ test("a damaged xfs volume from an earlier release, which has no format record, 
   await slave.sh("docker volume rm legacy");
 });
 
-test("a volume grows, in use or at its next mount, and a snapshot of it becomes another volume", async () => {
+it("a volume grows, in use or at its next mount, and a snapshot of it becomes another volume", async () => {
   const tool = "node /usr/local/lib/drover/volumes.cjs";
   const sizeMb = "/bin/busybox df -m /data | /bin/busybox awk 'END { print $2 }'";
   await slave.sh("docker volume create -d rexray -o size=1 -o fs=xfs grow-xfs");
@@ -159,7 +159,7 @@ test("a volume grows, in use or at its next mount, and a snapshot of it becomes 
   await slave.sh(`docker volume rm grow-xfs copy grow-ext4; ${tool} remove-snapshot first`);
 }, 60_000);
 
-test("a disk with any signature is never formatted", async () => {
+it("a disk with any signature is never formatted", async () => {
   const image = "/var/lib/drover/block-store/volumes/foreign/disk.img";
   await slave.sh("docker volume create -d rexray foreign");
   for (const [make, named] of [
@@ -175,7 +175,7 @@ test("a disk with any signature is never formatted", async () => {
   await slave.sh("docker volume rm foreign");
 });
 
-test("a restarted driver keeps mounts that are in use and cleans up the others", async () => {
+it("a restarted driver keeps mounts that are in use and cleans up the others", async () => {
   await slave.run("kept", "sleep 600", "-d", "--name=user");
   await slave.call("VolumeDriver.Create", { Name: "left" });
   await slave.call("VolumeDriver.Mount", { Name: "left", ID: "a" });
@@ -196,7 +196,7 @@ test("a restarted driver keeps mounts that are in use and cleans up the others",
   await slave.sh("docker volume rm kept left attached");
 });
 
-test("a driver that is killed at any instant of its work leaves nothing behind", async () => {
+it("a driver that is killed at any instant of its work leaves nothing behind", async () => {
   for (const delayMs of [0, 15, 40, 80, 130, 200, 300, 450]) {
     const mounting = slave
       .call("VolumeDriver.Create", { Name: "cut" })
@@ -214,7 +214,7 @@ test("a driver that is killed at any instant of its work leaves nothing behind",
   await slave.sh("docker volume rm cut");
 });
 
-test("a volume gets a loop device when eight others are taken, as by Ubuntu's snaps", async () => {
+it("a volume gets a loop device when eight others are taken, as by Ubuntu's snaps", async () => {
   const names = Array.from({ length: 9 }, (_, index) => `many-${index}`);
   for (const name of names) await slave.sh(`docker volume create -d drover -o size=1 ${name}`);
   const volumes = names.map((name) => `-v ${name}:/${name}`).join(" ");

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { countSuccess, csvGraph, dotGraph, orphaned, type Rounds, wouldCreateCycle } from "./graph";
 import { isScheduled, type Job } from "./job";
 import { readDependentJob, readScheduledJob } from "./job-request";
@@ -22,22 +22,22 @@ function starts(parents: string[], successes: string[]): string[] {
 }
 
 describe("dependencies", () => {
-  test("a child starts with the last of its parents", () => {
+  it("a child starts with the last of its parents", () => {
     expect(starts(["a"], ["a", "a"])).toEqual(["a", "a"]);
     expect(starts(["a", "b"], ["a", "b", "b", "a"])).toEqual(["b", "a"]);
   });
 
-  test("a parent that runs twice before the other does not start it twice", () => {
+  it("a parent that runs twice before the other does not start it twice", () => {
     expect(starts(["a", "b"], ["a", "a", "b"])).toEqual(["b"]);
   });
 
-  test("cycles are detected", () => {
+  it("cycles are detected", () => {
     expect(wouldCreateCycle(byName, "a", ["d"])).toBe(true);
     expect(wouldCreateCycle(byName, "e", ["e"])).toBe(true);
     expect(wouldCreateCycle(byName, "e", ["d", "a"])).toBe(false);
   });
 
-  test("children of a deleted job inherit its parents or its schedule", () => {
+  it("children of a deleted job inherit its parents or its schedule", () => {
     const [a, , c, d] = jobs as [Job, Job, Job, Job];
     expect(orphaned(d, c)).toMatchObject({ parents: ["a", "b"] });
     const child = orphaned(dependent("e", "a"), a);
@@ -45,7 +45,7 @@ describe("dependencies", () => {
     expect(child).not.toHaveProperty("parents");
   });
 
-  test("the graph is rendered as DOT and CSV", () => {
+  it("the graph is rendered as DOT and CSV", () => {
     expect(dotGraph(jobs)).toBe(
       [
         "digraph G {",
@@ -67,7 +67,7 @@ describe("dependencies", () => {
 });
 
 describe("task ids", () => {
-  test("encode the run, and omit arguments that Mesos would reject", () => {
+  it("encode the run, and omit arguments that Mesos would reject", () => {
     const id = formatTaskId({ dueMs: 7, attempt: 1, jobName: "a.b-c", arguments: "-x; y" });
     expect(id).toBe("ct:7:1:a.b-c:-x y");
     expect(parseTaskId(id)).toEqual({ dueMs: 7, attempt: 1, jobName: "a.b-c", arguments: "-x y" });

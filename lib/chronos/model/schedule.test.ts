@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { DateTime } from "luxon";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { advance, formatSchedule, parseSchedule } from "./schedule";
 
 const at = (text: string) => DateTime.fromISO(text, { zone: "utc" });
@@ -12,7 +12,7 @@ function next(schedule: string, now: string, zone = ""): string | undefined {
 }
 
 describe("parsing", () => {
-  test.each([
+  it.each([
     ["R5/2024-01-02T03:00:00.000Z/PT10M", "", "2024-01-02T03:00:00.000Z", 5],
     ["R/2024-01-02T03:00:00+02:00/P1D", "", "2024-01-02T01:00:00.000Z", -1],
     ["R0/2024-01-02/P1Y2M10DT2H30M", "", "2024-01-02T00:00:00.000Z", 0],
@@ -25,11 +25,11 @@ describe("parsing", () => {
     expect(parsed?.repetitions).toBe(repetitions);
   });
 
-  test("an empty start is a second ago", () => {
+  it("an empty start is a second ago", () => {
     expect(parseSchedule("R1//PT1H", "Asia/Tokyo", 5_000)?.start.toMillis()).toBe(4_000);
   });
 
-  test.each([
+  it.each([
     "",
     "now",
     "R/2024-01-02T03:00:00Z",
@@ -47,16 +47,16 @@ describe("parsing", () => {
 });
 
 describe("after a run", () => {
-  test("the start advances and one repetition is used", () => {
+  it("the start advances and one repetition is used", () => {
     expect(next("R5/2024-01-02T03:00:00Z/PT10M", "2024-01-02T03:00:00Z")).toBe("R4/2024-01-02T03:10:00.000Z/PT10M");
     expect(next("R/2024-01-02T03:00:00Z/P1M", "2024-01-02T03:00:05Z")).toBe("R/2024-02-02T03:00:00.000Z/P1M");
   });
 
-  test("only one repetition is used after downtime", () => {
+  it("only one repetition is used after downtime", () => {
     expect(next("R5/2024-01-02T03:00:00Z/PT10M", "2024-01-02T05:05:00Z")).toBe("R4/2024-01-02T05:10:00.000Z/PT10M");
   });
 
-  test("daily periods keep the local time across daylight saving, and hourly periods stay exact", () => {
+  it("daily periods keep the local time across daylight saving, and hourly periods stay exact", () => {
     const winter = "2024-03-30T03:00:00+01:00";
     const daily = next(`R/${winter}/P1D`, "2024-03-30T02:00:00Z", "Europe/Berlin");
     expect(daily).toBe("R/2024-03-31T03:00:00.000+02:00/P1D");
@@ -64,17 +64,17 @@ describe("after a run", () => {
     expect(hourly).toBe("R/2024-03-31T04:00:00.000+02:00/PT24H");
   });
 
-  test("a stored schedule parses back to the same time in its zone", () => {
+  it("a stored schedule parses back to the same time in its zone", () => {
     const stored = next("R/2024-03-30T03:00:00Z/P1D", "2024-03-30T02:00:00Z", "Europe/Berlin") ?? "";
     expect(next(stored, "2024-03-31T01:00:00Z", "Europe/Berlin")).toBe("R/2024-04-01T03:00:00.000+02:00/P1D");
   });
 
-  test("a zero period keeps its start, and an overflowing period ends the schedule", () => {
+  it("a zero period keeps its start, and an overflowing period ends the schedule", () => {
     expect(next("R3/2024-01-02T03:00:00Z/PT0S", "2024-01-02T03:00:01Z")).toBe("R2/2024-01-02T03:00:00.000Z/PT0S");
     expect(next("R/2024-01-02T03:00:00Z/P999999Y", "2024-01-02T03:00:01Z")).toMatch(/^R0\//);
   });
 
-  test("the next start is the first one after now, for any period", () => {
+  it("the next start is the first one after now, for any period", () => {
     const period = fc.oneof(
       fc.integer({ min: 1, max: 100_000 }).map((seconds) => `PT${seconds}S`),
       fc.integer({ min: 1, max: 400 }).map((days) => `P${days}D`),

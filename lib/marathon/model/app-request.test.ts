@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { seal } from "../../sealed-secret";
 import { appOf, rules } from "../test/sample-app";
 import type { ErrorDetail } from "../types";
@@ -25,7 +25,7 @@ const image = { image: "nginx" };
 const docker = { type: "DOCKER", docker: image };
 
 describe("defaults", () => {
-  test("are filled in for a plain command", () => {
+  it("are filled in for a plain command", () => {
     expect(appOf({ id: "a" })).toEqual({
       id: "/a",
       cmd: "x",
@@ -56,7 +56,7 @@ describe("defaults", () => {
     });
   });
 
-  test("are filled in for bridge ports, health checks and external volumes", () => {
+  it("are filled in for bridge ports, health checks and external volumes", () => {
     const app = appOf({
       container: {
         ...docker,
@@ -85,7 +85,7 @@ describe("legacy networking", () => {
     ...more,
   });
 
-  test("is converted to the current format", () => {
+  it("is converted to the current format", () => {
     const bridge = appOf(old("BRIDGE", { ports: [0] }));
     expect(bridge.networks).toEqual([{ mode: "container/bridge" }]);
     expect(bridge.container?.docker).toEqual({
@@ -104,7 +104,7 @@ describe("legacy networking", () => {
     ]);
   });
 
-  test.each([
+  it.each([
     [old("BRIDGE", { networks: [{ mode: "host" }] }), "container.docker.network"],
     [old("BRIDGE", { container: { ...old("BRIDGE").container, portMappings: [] } }), "container.docker.portMappings"],
     [{ ports: [1], portDefinitions: [{ port: 2 }] }, "ports and port definitions"],
@@ -115,7 +115,7 @@ describe("legacy networking", () => {
   });
 });
 
-test.each([
+it.each([
   [{ cpus: "1" }, "/cpus: error.expected.jsnumber"],
   [
     { container: { ...docker, portMappings: [{ name: 5 }] } },
@@ -165,7 +165,7 @@ describe("secrets", () => {
       return ((error as ApiError).body.details as ErrorDetail[]).map(({ path }) => path);
     }
   };
-  test.each<[object, string[]]>([
+  it.each<[object, string[]]>([
     [{ env: { A: { secret: "s" }, B: source }, secrets: { s: { source } } }, []],
     [{ env: { A: { secret: "other" } }, secrets: { s: { source } } }, ["/env/A/secret"]],
     [{ secrets: { s: { source: "a/name" } } }, ["/secrets/s/source"]],
@@ -173,12 +173,12 @@ describe("secrets", () => {
     [{ container: { ...docker, volumes: [{ containerPath: "f", secret: "s" }] } }, ["/container/volumes"]],
   ])("%j has errors at %j", (body, paths) => expect(problemsOf(body)).toEqual(paths));
 
-  test("rejects sealed values when the feature is off", () => {
+  it("rejects sealed values when the feature is off", () => {
     expect(problems({ env: { A: source } }).join()).toContain("/env: use of secret-references");
   });
 });
 
-test("an app with an external volume allows one instance and no over-capacity", () => {
+it("an app with an external volume allows one instance and no over-capacity", () => {
   const volume = {
     containerPath: "/d",
     external: { name: "v", provider: "dvdi", options: { "dvdi/driver": "rexray" } },
@@ -200,12 +200,12 @@ describe("a partial update", () => {
     return updatedApp(root, "/app", readApp(body, "/", rules).app, true, rules);
   };
 
-  test("keeps omitted fields", () => {
+  it("keeps omitted fields", () => {
     const updated = update({ env: { A: "b" }, instances: 3 }, { cmd: "y", labels: { l: "m" } });
     expect(updated).toMatchObject({ cmd: "y", env: { A: "b" }, instances: 3, labels: { l: "m" } });
   });
 
-  test("drops the ports of the previous network mode", () => {
+  it("drops the ports of the previous network mode", () => {
     const bridged = update(
       { portDefinitions: [{ port: 80 }] },
       { container: docker, networks: [{ mode: "container/bridge" }] },
@@ -220,7 +220,7 @@ describe("a partial update", () => {
   });
 });
 
-test("a missing-field error quotes the parent object unless it is nested too deeply", () => {
+it("a missing-field error quotes the parent object unless it is nested too deeply", () => {
   const read = (body: object) => () => readNewApp(body, "/", rules);
   const missing = (object: string) =>
     expect.objectContaining({

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { appOf, rules } from "../test/sample-app";
 import { readGroup, rollbackVersionOf, withPutGroup } from "./group-request";
 import { rolesFor } from "./roles";
@@ -15,7 +15,7 @@ const put = (id: string, body: object) => {
   return withPutGroup(root, id, group, version, rules);
 };
 
-test("a submitted list replaces the stored one, and an omitted list is kept", () => {
+it("a submitted list replaces the stored one, and an omitted list is kept", () => {
   const apps = put("/g", { apps: [{ id: "new", cmd: "x" }] });
   expect([...apps.specs.keys()].sort()).toEqual(["/g/new", "/g/s/b", "/h/c"]);
   const groups = put("/g", { groups: [{ id: "t", apps: [{ id: "d", cmd: "x" }] }] });
@@ -23,12 +23,12 @@ test("a submitted list replaces the stored one, and an omitted list is kept", ()
   expect([...groups.groups.keys()].sort()).toEqual(["/", "/g", "/g/t", "/h"]);
 });
 
-test("scaleBy multiplies every app of the group and no other", () => {
+it("scaleBy multiplies every app of the group and no other", () => {
   const { specs } = put("/g", { scaleBy: 1.5 });
   expect([...specs.values()].map(({ instances }) => instances)).toEqual([3, 2, 1]);
 });
 
-test.each([
+it.each([
   [{ apps: [{ id: "/elsewhere/x", cmd: "x" }] }, "/apps(0)/id"],
   [{ apps: [{ cmd: "x" }] }, "/apps(0)/id"],
   [{ pods: [{}] }, "/pods(0)/id"],
@@ -44,7 +44,7 @@ test.each([
   );
 });
 
-test("a top-level group's role is optional for its apps unless enforceRole is set", () => {
+it("a top-level group's role is optional for its apps unless enforceRole is set", () => {
   const { groups } = put("/g", { enforceRole: true });
   expect(rolesFor("/g/s/b", groups, "*")).toEqual({ initial: "g", allowed: ["g"] });
   expect(rolesFor("/h/c", groups, "*")).toEqual({ initial: "*", allowed: ["*", "h"] });
@@ -53,10 +53,10 @@ test("a top-level group's role is optional for its apps unless enforceRole is se
   expect(created.specs.get("/new/a")?.role).toBe("new");
 });
 
-test("a missing group cannot be scaled", () => {
+it("a missing group cannot be scaled", () => {
   expect(() => put("/none", { scaleBy: 2 })).toThrow("does not exist");
 });
 
-test("an id with thousands of segments does not create thousands of groups", () => {
+it("an id with thousands of segments does not create thousands of groups", () => {
   expect(put("/a".repeat(3000), {}).groups.size).toBeLessThan(200);
 });

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { appOf } from "../test/sample-app";
 import { withVersion } from "./app-change";
 import { completeApp } from "./app-definition";
@@ -27,14 +27,14 @@ import { VersionClock } from "./timestamp";
 const version = "2024-01-02T03:04:05.678Z";
 
 describe("ids", () => {
-  test.each([
+  it.each([
     ["a", "/", "/a"],
     ["a/b", "/g", "/g/a/b"],
     ["/a//b/", "/g", "/a/b"],
     ["../b", "/g/h", "/g/b"],
   ])("%s in %s is %s", (id, base, absolute) => expect(absoluteId(id, base)).toBe(absolute));
 
-  test("convert to Mesos names and resolve their ancestors", () => {
+  it("convert to Mesos names and resolve their ancestors", () => {
     expect(mesosName("/prod/web")).toBe("web.prod");
     expect(underscored("/prod/web")).toBe("prod_web");
     expect([parentOf("/a/b"), parentOf("/a"), ancestorsOf("/a/b")]).toEqual(["/a", "/", ["/", "/a"]]);
@@ -42,13 +42,13 @@ describe("ids", () => {
     expect([isWithin("/ab", "/a"), isWithin("/a/b", "/a"), isWithin("/x", "/")]).toEqual([false, true, true]);
   });
 
-  test.each(["/a", "/a-b/c.d", "/1", "/a/b/c"])("%s is valid", (id) => expect(appIdProblems(id)).toEqual([]));
-  test.each(["/", "/A", "/a_b", "/-a", "/a-", "/a/restart", "/a b", "/ä"])("%s is invalid", (id) =>
+  it.each(["/a", "/a-b/c.d", "/1", "/a/b/c"])("%s is valid", (id) => expect(appIdProblems(id)).toEqual([]));
+  it.each(["/", "/A", "/a_b", "/-a", "/a-", "/a/restart", "/a b", "/ä"])("%s is invalid", (id) =>
     expect(appIdProblems(id)).toHaveLength(1),
   );
 });
 
-test("validates a very long id without backtracking", () => {
+it("validates a very long id without backtracking", () => {
   const long = "x".repeat(1_000_000);
   expect([isPath(long), isPath(`${long}_`), isPath("../a.b/c-d/"), isPath("a..b"), isPath("a-")]).toEqual([
     ...[true, false, true, false, false],
@@ -57,7 +57,7 @@ test("validates a very long id without backtracking", () => {
 
 describe("label selectors", () => {
   const labels = { tier: "web", env: "prod", empty: "" };
-  test.each([
+  it.each([
     ["tier==web", true],
     ["tier != web", false],
     ["none!=x", false],
@@ -67,12 +67,12 @@ describe("label selectors", () => {
     ["empty", true],
     ["none", false],
   ])("%s: %s", (selector, fits) => expect(parseLabelSelector(selector)(labels)).toBe(fits));
-  test.each(["", "a=b", "a in b", "a in (b", "a==b==c"])("rejects %j", (selector) =>
+  it.each(["", "a=b", "a in b", "a in (b", "a==b==c"])("rejects %j", (selector) =>
     expect(() => parseLabelSelector(selector)).toThrow("Can not parse label selector"),
   );
 });
 
-test("assigned service ports are unique and stable, and explicit ones are kept", () => {
+it("assigned service ports are unique and stable, and explicit ones are kept", () => {
   const ports = fc.array(fc.constantFrom(0, 0, 0, 101, 102), { maxLength: 3 });
   fc.assert(
     fc.property(fc.array(ports, { maxLength: 5 }), fc.array(ports, { maxLength: 5 }), (before, now) => {
@@ -95,14 +95,14 @@ test("assigned service ports are unique and stable, and explicit ones are kept",
   );
 });
 
-test("an exhausted service port range is named in the error", () => {
+it("an exhausted service port range is named in the error", () => {
   expect(() => assignServicePorts([appOf({}), appOf({ id: "/b" })], new Map(), { first: 1, last: 1 })).toThrow(
     "no service port is free from 1 to 1",
   );
 });
 
 describe("versions", () => {
-  test("scaling keeps the configuration version", () => {
+  it("scaling keeps the configuration version", () => {
     const app = appOf({ instances: 1 });
     const { version: _version, ...bare } = app;
     expect(withVersion(bare, app, "2025-01-01T00:00:00.000Z")).toBe(app);
@@ -112,7 +112,7 @@ describe("versions", () => {
     expect(relabelled.versionInfo?.lastConfigChangeAt).toBe("2026-01-01T00:00:00.000Z");
   });
 
-  test("increase even when the clock goes backwards", () => {
+  it("increase even when the clock goes backwards", () => {
     const times = [5, 5, 3, 20];
     const clock = new VersionClock(() => times.shift() ?? 0);
     const given = [clock.next(), clock.next(), clock.next(), clock.next()];
@@ -129,19 +129,19 @@ describe("groups", () => {
     appOf({ id: "/front", dependencies: ["/g"] }),
   ].reduce(withSpec, emptyRoot(version));
 
-  test("dependencies on apps and groups determine the order", () => {
+  it("dependencies on apps and groups determine the order", () => {
     expect(dependencyLevels(dependenciesOf(root, [...root.specs.keys()]))).toEqual([["/g/db"], ["/g/web"], ["/front"]]);
     expect(rootProblems(root)).toEqual([]);
   });
 
-  test("dependency cycles and ids shared by an app and a group are rejected", () => {
+  it("dependency cycles and ids shared by an app and a group are rejected", () => {
     const cyclic = withSpec(root, appOf({ id: "/g/db", dependencies: ["web"] }));
     expect(rootProblems(cyclic)).toEqual([{ path: "/", errors: [expect.stringContaining("cyclic")] }]);
     const both = withSpec(root, appOf({ id: "/g" }));
     expect(rootProblems(both)[0]?.errors[0]).toContain("/g is both");
   });
 
-  test("removing a group removes its contents but never the root group", () => {
+  it("removing a group removes its contents but never the root group", () => {
     const group = { id: "/g/sub", dependencies: [], version };
     const rest = withoutGroup({ ...root, groups: new Map(root.groups).set(group.id, group) }, "/g");
     expect([...rest.specs.keys()]).toEqual(["/front"]);
@@ -150,7 +150,7 @@ describe("groups", () => {
   });
 });
 
-test("does not restart an app whose COMMAND check was stored without ipProtocol", () => {
+it("does not restart an app whose COMMAND check was stored without ipProtocol", () => {
   const healthChecks = [{ protocol: "COMMAND", command: { value: "true" } }];
   const app = completeApp("/a", migrateNetworking(appSchema.parse({ cmd: "a", healthChecks })), { role: "*" });
   const stored = { ...app, version: "1", healthChecks: app.healthChecks.map(({ ipProtocol: _, ...check }) => check) };

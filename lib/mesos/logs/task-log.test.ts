@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Sandbox } from "../sandbox";
 import { ModelSandbox } from "../test/model-sandbox";
 import type { Line, Notice, Stream } from "./entry";
@@ -117,14 +117,14 @@ const holds = (check: (scenario: Scenario) => Promise<void>): Promise<void> =>
   fc.assert(fc.asyncProperty(scenarios, check), settings);
 
 describe("for any line lengths, rotations, timing and failed requests", { timeout: 600_000 }, () => {
-  test("a reader that keeps up gets every line once, in order", () =>
+  it("a reader that keeps up gets every line once, in order", () =>
     holds(async (scenario) => {
       const [written, entries] = await follow(scenario, true, true);
       expect(textsOf(entries)).toEqual(textsOf(written));
       expect(plain(linesOf(entries))).toEqual(written);
     }));
 
-  test("a reader that falls behind repeats and cuts no line, and announces every gap", () =>
+  it("a reader that falls behind repeats and cuts no line, and announces every gap", () =>
     holds(async (scenario) => {
       const [written, entries] = await follow(scenario, true, false);
       for (const stream of ["stdout", "stderr"] as const) {
@@ -143,7 +143,7 @@ describe("for any line lengths, rotations, timing and failed requests", { timeou
       }
     }));
 
-  test("each stream of an earlier executor is complete", () =>
+  it("each stream of an earlier executor is complete", () =>
     holds(async (scenario) => {
       const [written, entries] = await follow(scenario, false, true);
       for (const stream of ["stdout", "stderr"] as const) {
@@ -151,7 +151,7 @@ describe("for any line lengths, rotations, timing and failed requests", { timeou
       }
     }));
 
-  test("the last lines are exactly those that were written last", () =>
+  it("the last lines are exactly those that were written last", () =>
     holds(async (scenario) => {
       const { written, writes } = scriptOf(scenario);
       const sizeOf = (stream: Stream): number =>
@@ -167,13 +167,13 @@ describe("for any line lengths, rotations, timing and failed requests", { timeou
 
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n} `.padEnd(99, "x"));
 
-test.each([true, false])("reads 5,000 lines across a rotation (index: %s)", async (hasIndex) => {
+it.each([true, false])("reads 5,000 lines across a rotation (index: %s)", async (hasIndex) => {
   const model = new ModelSandbox({ maxBytes: 400_050, hasIndex });
   for (const line of numbered(6000)) model.write("stdout", `${line}\n`);
   expect(await tail(model, { lines: 5000 })).toEqual(numbered(6000).slice(1000));
 });
 
-test("selects lines by time and by stream", async () => {
+it("selects lines by time and by stream", async () => {
   const model = new ModelSandbox();
   const times = numbered(3000).map((line, index) => {
     model.write(index % 3 === 0 ? "stderr" : "stdout", `${line}\n`);
@@ -184,7 +184,7 @@ test("selects lines by time and by stream", async () => {
   expect(await tail(model, { lines: 2, stream: "stderr" })).toEqual([numbered(3000)[2994], numbered(3000)[2997]]);
 });
 
-test("announces the lines that were asked for but are gone, and drops the rest of a cut line", async () => {
+it("announces the lines that were asked for but are gone, and drops the rest of a cut line", async () => {
   const model = new ModelSandbox({ maxBytes: 10 });
   for (const text of ["one\ntwo\nth", "ree\nfour\n", "five\n"]) model.write("stdout", text);
   const gap = "! 10 bytes of stdout are missing here, because the log was rotated";
@@ -192,7 +192,7 @@ test("announces the lines that were asked for but are gone, and drops the rest o
   expect(await tail(model, { lines: 2 })).toEqual(["four", "five"]);
 });
 
-test("says what it cannot do for a task of an earlier executor", async () => {
+it("says what it cannot do for a task of an earlier executor", async () => {
   const model = new ModelSandbox({ hasIndex: false });
   for (const stream of ["stderr", "stdout"] as const) model.write(stream, `old\n${stream}\n`);
   expect(await tail(model, { lines: 1, timestamps: true })).toEqual([
@@ -202,7 +202,7 @@ test("says what it cannot do for a task of an earlier executor", async () => {
   ]);
 });
 
-test("without an index, a rotation right before a read does not pass off the new file as the old one", async () => {
+it("without an index, a rotation right before a read does not pass off the new file as the old one", async () => {
   const model = new ModelSandbox({ maxBytes: 10, hasIndex: false });
   model.write("stdout", "one\n");
   const log = new TaskLog(model, { lines: Infinity });
@@ -212,7 +212,7 @@ test("without an index, a rotation right before a read does not pass off the new
   expect(textsOf(await drain(log, true))).toEqual(["number two"]);
 });
 
-test("following from the end does not begin in the middle of a line, and survives the deletion of the index", async () => {
+it("following from the end does not begin in the middle of a line, and survives the deletion of the index", async () => {
   const model = new ModelSandbox({ maxBytes: 12 });
   for (const text of ["old\n", "older one\n", "hal"]) model.write("stdout", text);
   const log = new TaskLog(model, { lines: 0 });
@@ -222,7 +222,7 @@ test("following from the end does not begin in the middle of a line, and survive
   expect(textsOf(await drain(log, true))).toEqual(["half"]);
 });
 
-test("splits endless output without a newline between characters", async () => {
+it("splits endless output without a newline between characters", async () => {
   const model = new ModelSandbox();
   const text = "€".repeat(maxLineBytes / 2);
   model.write("stdout", text);
@@ -230,21 +230,21 @@ test("splits endless output without a newline between characters", async () => {
   expect([pieces.length, pieces.join("") === text]).toEqual([2, true]);
 });
 
-test("shows output without newlines whose beginning is gone", async () => {
+it("shows output without newlines whose beginning is gone", async () => {
   const model = new ModelSandbox({ maxBytes: maxLineBytes });
   for (const letter of "abc") model.write("stdout", letter.repeat(maxLineBytes));
   const [gap, ...pieces] = await tail(model, { lines: 5 });
   expect([gap, pieces.join("") === "c".repeat(maxLineBytes)]).toEqual([expect.stringContaining("are missing"), true]);
 });
 
-test.each([255, 256, 257, 40_000])("counts %i very short and empty lines", async (lines) => {
+it.each([255, 256, 257, 40_000])("counts %i very short and empty lines", async (lines) => {
   const model = new ModelSandbox();
   const written = Array.from({ length: 50_000 }, (_, n) => (n % 3 === 0 ? "" : String(n % 97)));
   model.write("stdout", `${written.join("\n")}\n`);
   expect((await tail(model, { lines })).join()).toBe(written.slice(-lines).join());
 });
 
-test("memory does not grow with the log", async () => {
+it("memory does not grow with the log", async () => {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
   const used = (): number => {

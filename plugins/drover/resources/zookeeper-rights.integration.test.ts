@@ -1,13 +1,13 @@
 import type { Credentials } from "@drover/lib/credentials";
 import { startZookeeper } from "@drover/lib/test/zookeeper";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { setAcls } from "./zookeeper-rights";
 
 const login = (user: string) => ({ user, password: `of ${user}` });
 const [former, present, slave] = [login("core-0"), login("core-1"), login("slave-0")];
 const refused = { code: "NO_AUTH" };
 
-test("ACLs follow a password rotation; slaves can write only leases, and anyone can read the Mesos leader", async () => {
+it("ACLs follow a password rotation; slaves can write only leases, and anyone can read the Mesos leader", async () => {
   const zookeeper = await startZookeeper("rights");
   onTestFinished(() => zookeeper.remove());
   const session = async (...credentials: Credentials[]) => {

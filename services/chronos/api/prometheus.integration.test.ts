@@ -1,7 +1,7 @@
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { scrape, scrapeCollector } from "@drover/lib/test/promtool";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { readSettings } from "../settings";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 import { apiListener } from "./api-server";
@@ -17,7 +17,7 @@ afterEach(() => vi.useRealTimers());
 const metrics = () => scrapeCollector(() => prometheusMetrics(chronos.leader));
 const wait = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
 
-test("a job counts as failed across a failover, until it succeeds or is deleted", async () => {
+it("a job counts as failed across a failover, until it succeeds or is deleted", async () => {
   const failed = 'drover_chronos_job_failed{job_name="report"}';
   await chronos.post({ name: "report", command: "x", schedule: never, retries: 0 });
   await chronos.update(await chronos.run("report"), "TASK_FAILED");
@@ -30,7 +30,7 @@ test("a job counts as failed across a failover, until it succeeds or is deleted"
   expect(await metrics()).toEqual({ drover_chronos_leader: 1 });
 });
 
-test("a run is overdue while it waits for an offer, or for the previous run to end", async () => {
+it("a run is overdue while it waits for an offer, or for the previous run to end", async () => {
   await chronos.post(
     { name: "slow", command: "x", schedule: "R/2020-01-01T00:00:00Z/PT1M" },
     { name: "queued", command: "x", schedule: never },
@@ -46,7 +46,7 @@ test("a run is overdue while it waits for an offer, or for the previous run to e
   });
 });
 
-test("a standby reports its own metrics instead of proxying", async () => {
+it("a standby reports its own metrics instead of proxying", async () => {
   const settings = readSettings(["--master", "master:5050"], {});
   const log = createLogger("chronos", "silent");
   const server = await listen(apiListener({ settings, address: "standby:4400", leadership: {}, log }), 0, "127.0.0.1");

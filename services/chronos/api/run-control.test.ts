@@ -1,7 +1,7 @@
 import { attemptsOfRun, type ChronosClient } from "@drover/lib/chronos/client";
 import type { RunStatus } from "@drover/lib/chronos/job-status";
 import { taskOwner } from "@drover/lib/mesos/task-owner";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { serve } from "../test/served-chronos";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 
@@ -29,7 +29,7 @@ describe.each([
 ])("with a Chronos of %s", (_, isEarlier) => {
   beforeEach(() => setUp(isEarlier));
 
-  test("a run is followed through its retry, and is never confused with an earlier run", async () => {
+  it("a run is followed through its retry, and is never confused with an earlier run", async () => {
     await post({ retries: 1 });
     await chronos.update(await chronos.run("job"), "TASK_FINISHED");
     setClock(10);
@@ -46,7 +46,7 @@ describe.each([
     expect((await client.statuses())[0]?.ended[0]?.message).toBe("Command exited with status 5");
   });
 
-  test("a hung run is reported as blocking the next, until it is stopped", async () => {
+  it("a hung run is reported as blocking the next, until it is stopped", async () => {
     await post({ schedule: `R/${at(0)}/PT10S` });
     const [taskId] = await chronos.launch();
     expect((await client.status("job")).blocked).toBeUndefined();
@@ -60,7 +60,7 @@ describe.each([
     expect(await chronos.launch()).toHaveLength(1);
   });
 
-  test("a disabled job does not run, and keeps its definition", async () => {
+  it("a disabled job does not run, and keeps its definition", async () => {
     await post({ name: "Nightly report #2", command: "report" });
     const before = chronos.job("Nightly report #2");
     await client.setDisabled("Nightly report #2", true);
@@ -74,7 +74,7 @@ describe.each([
     expect(chronos.job("Nightly report #2").successCount).toBe(1);
   });
 
-  test("a run that would be dropped is rejected with the reason", async () => {
+  it("a run that would be dropped is rejected with the reason", async () => {
     await post();
     await expect(client.stop("job")).rejects.toThrow("job has no run to stop");
     await client.start("job");
@@ -88,7 +88,7 @@ describe.each([
 describe("controlling runs", () => {
   beforeEach(() => setUp(false));
 
-  test.each([
+  it.each([
     [{ cpus: 40_000 }, { kind: "resources", needs: { cpus: 40_000, mem: 128, disk: 256 }, short: ["cpus"] }],
     [{ constraints: [["rack", "EQUALS", "a"]] }, { kind: "constraints", constraints: ["rack EQUALS a"] }],
   ])("a queued run says why it waits, and since when: %j", async (fields, waitsFor) => {
@@ -99,7 +99,7 @@ describe("controlling runs", () => {
     expect(await attempts(id)).toMatchObject([{ state: "queued", since: at(0), waitsFor }]);
   });
 
-  test("a run waits for a block volume that another job has mounted", async () => {
+  it("a run waits for a block volume that another job has mounted", async () => {
     const container = {
       image: "db",
       volumes: [{ containerPath: "/d", external: { name: "data", provider: "drover" } }],
@@ -109,7 +109,7 @@ describe("controlling runs", () => {
     expect(await attempts(await client.start("job"))).toMatchObject([{ waitsFor: { volumes: ["data"] } }]);
   });
 
-  test("a child that misses its parent's trigger is reported as blocked", async () => {
+  it("a child that misses its parent's trigger is reported as blocked", async () => {
     await chronos.post({ name: "parent", schedule: never }, { name: "job", parents: ["parent"] });
     await chronos.run("job");
     setClock(20);
@@ -117,7 +117,7 @@ describe("controlling runs", () => {
     expect((await client.status("job")).blocked).toEqual({ by: String(start), since: at(20) });
   });
 
-  test("a stopped run that the schedule queued is not queued again", async () => {
+  it("a stopped run that the schedule queued is not queued again", async () => {
     await post({ schedule: `R/${at(0)}/PT1H`, cpus: 40_000 });
     await chronos.launch();
     const [id = ""] = await client.stop("job");
@@ -129,7 +129,7 @@ describe("controlling runs", () => {
     });
   });
 
-  test("stopping a run cancels its retry, also for a new leader", async () => {
+  it("stopping a run cancels its retry, also for a new leader", async () => {
     await post();
     await chronos.update(await chronos.run("job"), "TASK_FAILED");
     await client.stop("job");
@@ -138,7 +138,7 @@ describe("controlling runs", () => {
     expect(await (await chronos.failOver()).launch()).toEqual([]);
   });
 
-  test("one of several concurrent runs can be stopped", async () => {
+  it("one of several concurrent runs can be stopped", async () => {
     await post({ concurrent: true });
     const first = await client.start("job");
     await chronos.launch();
@@ -149,7 +149,7 @@ describe("controlling runs", () => {
     await expect(client.stop("job", "7")).rejects.toThrow("job has no run 7 to stop");
   });
 
-  test("a run of a disabled job finishes, and its failure counts although it is not retried", async () => {
+  it("a run of a disabled job finishes, and its failure counts although it is not retried", async () => {
     await post();
     const taskId = await chronos.run("job");
     await client.setDisabled("job", true);
@@ -161,27 +161,24 @@ describe("controlling runs", () => {
     });
   });
 
-  test.each(["R5/2030-01-10T04:00:00Z/P1D", "0 4 * * *"])(
-    "enabling skips the missed starts of %s",
-    async (schedule) => {
-      await post({ schedule });
-      await client.setDisabled("job", true);
-      vi.setSystemTime("2030-01-20T12:00:00Z");
-      await client.setDisabled("job", false);
-      expect(await chronos.launch()).toEqual([]);
-      expect((await client.status("job")).nextRun).toBe("2030-01-21T04:00:00.000Z");
-    },
-  );
+  it.each(["R5/2030-01-10T04:00:00Z/P1D", "0 4 * * *"])("enabling skips the missed starts of %s", async (schedule) => {
+    await post({ schedule });
+    await client.setDisabled("job", true);
+    vi.setSystemTime("2030-01-20T12:00:00Z");
+    await client.setDisabled("job", false);
+    expect(await chronos.launch()).toEqual([]);
+    expect((await client.status("job")).nextRun).toBe("2030-01-21T04:00:00.000Z");
+  });
 
   const timedOut = { state: "failed", message: "timed out after 10 s (maxCompletionTime)" };
 
-  test("a run that its executor times out names the timeout", async () => {
+  it("a run that its executor times out names the timeout", async () => {
     await post({ maxCompletionTime: 10, retries: 0 });
     await chronos.update(await chronos.run("job"), "TASK_FAILED", "REASON_MAX_COMPLETION_TIME_REACHED", "Killed");
     expect(await attempts(String(start))).toMatchObject([timedOut]);
   });
 
-  test.each([false, true])("a timeout that is set later ends a hung run as a failure (async: %s)", async (async) => {
+  it.each([false, true])("a timeout that is set later ends a hung run as a failure (async: %s)", async (async) => {
     await post({ retries: 0, async });
     const taskId = await chronos.run("job");
     if (async) await chronos.update(taskId, "TASK_FINISHED");
@@ -195,14 +192,14 @@ describe("controlling runs", () => {
     expect(chronos.failures).toMatchObject([{ reason: timedOut.message }]);
   });
 
-  test.each([
+  it.each([
     [{ arguments: "a" }, "arguments: must be a list"],
     [{ fetch: ["a"] }, 'fetch.0: must be an object such as {"uri": '],
   ])("%j is rejected in plain words", async (fields, message) => {
     await expect(post(fields)).rejects.toThrow(message);
   });
 
-  test.each([
+  it.each([
     ["a:b", "it contains ':'. Use the letters"],
     ["a\u00a0b", "it contains the character U+00A0"],
     ["a ", "it starts or ends with a space"],

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 
 let chronos: SimulatedChronos;
@@ -31,7 +31,7 @@ async function expectRunAfter(taskId: string | undefined, name: string): Promise
   expect(await chronos.runDue()).toEqual([name]);
 }
 
-test.each([
+it.each([
   external("data"),
   external("DATA", "rexray"),
   parameters({ "volume-driver": "drover", volume: "data:/data" }),
@@ -42,7 +42,7 @@ test.each([
   await expectRunAfter(await chronos.run("first"), "second");
 });
 
-test.each([
+it.each([
   external("other"),
   external("data", "local"),
   parameters({ "volume-driver": "local", volume: "data:/data" }),
@@ -53,19 +53,19 @@ test.each([
   expect(await chronos.run("second")).toBeDefined();
 });
 
-test("jobs that fall due together take turns", async () => {
+it("jobs that fall due together take turns", async () => {
   await chronos.post(...["first", "second"].map((name) => job(name, external("data"), { schedule: "R1//P1D" })));
   expect([await chronos.runDue(), await chronos.runDue()]).toEqual([["first"], ["second"]]);
 });
 
-test("a concurrent job waits for its own killed run", async () => {
+it("a concurrent job waits for its own killed run", async () => {
   await chronos.post(job("job", external("data"), { concurrent: true }));
   const taskId = await chronos.run("job");
   await chronos.actions.killTasks("job");
   await expectRunAfter(taskId, "job");
 });
 
-test("a retry waits for the run that took the volume meanwhile", async () => {
+it("a retry waits for the run that took the volume meanwhile", async () => {
   await chronos.post(job("first"), job("second"));
   const failing = await chronos.run("first");
   await chronos.run("second");
@@ -74,7 +74,7 @@ test("a retry waits for the run that took the volume meanwhile", async () => {
   expect([await chronos.runDue(), await chronos.runDue()]).toEqual([["second"], ["first"]]);
 });
 
-test("a job that is deleted and recreated waits for the old task", async () => {
+it("a job that is deleted and recreated waits for the old task", async () => {
   await chronos.post(job("job"));
   const taskId = await chronos.run("job");
   await chronos.actions.remove("job");
@@ -82,14 +82,14 @@ test("a job that is deleted and recreated waits for the old task", async () => {
   await expectRunAfter(taskId, "job");
 });
 
-test("a run keeps its volume when the definition no longer names it", async () => {
+it("a run keeps its volume when the definition no longer names it", async () => {
   await chronos.post(job("first"), job("second"));
   const taskId = await chronos.run("first");
   await chronos.post(job("first", {}));
   await expectRunAfter(taskId, "second");
 });
 
-test("a run launched by an earlier release keeps its volume", async () => {
+it("a run launched by an earlier release keeps its volume", async () => {
   await chronos.post(job("first"), job("second"));
   const taskId = await chronos.run("first");
   for (const [path, data] of chronos.zookeeper.nodes) {
@@ -101,14 +101,14 @@ test("a run launched by an earlier release keeps its volume", async () => {
   await expectRunAfter(taskId, "second");
 });
 
-test("an async task keeps its volume after its report, until it exits", async () => {
+it("an async task keeps its volume after its report, until it exits", async () => {
   await chronos.post(job("job", external("data"), { async: true }));
   const taskId = await chronos.run("job");
   await chronos.tracker.report(taskId ?? "", true);
   await expectRunAfter(taskId, "job");
 });
 
-test("an unknown task of the job blocks its volume until it is killed", async () => {
+it("an unknown task of the job blocks its volume until it is killed", async () => {
   await chronos.post(job("job"));
   await chronos.update("ct:1:0:job:", "TASK_RUNNING");
   await expectRunAfter("ct:1:0:job:", "job");

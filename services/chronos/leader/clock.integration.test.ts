@@ -2,7 +2,7 @@ import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { noActivity } from "@drover/lib/chronos/model/run";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { Store } from "../state/store";
 import { Clock } from "./clock";
 import { JobRegistry } from "./job-registry";
@@ -18,7 +18,7 @@ afterAll(async () => {
   await zookeeper?.remove();
 });
 
-test("all due jobs are queued, even if their writes exceed one ZooKeeper request", async () => {
+it("all due jobs are queued, even if their writes exceed one ZooKeeper request", async () => {
   const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
   const count = 1_500;
   const schedule = `R/${new Date(Date.now() - 60_000).toISOString()}/P1D`;

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 
 let chronos: SimulatedChronos;
@@ -29,7 +29,7 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
     else await asStoredByEarlierRelease();
   };
 
-  test.each([
+  it.each([
     ["R/2030-01-01T03:00:00Z/P1D", ""],
     ["R/2030-01-10T03:00:00Z/P1D", ""],
     ["R5/2030-01-01T03:00:00Z/P1D", ""],
@@ -52,7 +52,7 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
     expect(chronos.registry.get("job")?.activity.history).toHaveLength(1);
   });
 
-  test("recognizes its file, its export and an outdated export in any order", async () => {
+  it("recognizes its file, its export and an outdated export in any order", async () => {
     const file = { name: "job", schedule: "R9/2030-01-10T03:00:00Z/P1D" };
     await chronos.post(file);
     await chronos.runDue();
@@ -68,7 +68,7 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
     }
   });
 
-  test("takes a new time of day without running at once", async () => {
+  it("takes a new time of day without running at once", async () => {
     await chronos.post({ name: "job", schedule: "R/2030-01-01T03:00:00Z/P1D" });
     await chronos.runDue();
     await reload();
@@ -77,7 +77,7 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
     expect(chronos.job("job")).toMatchObject({ schedule: "R/2030-01-11T02:00:00.000Z/P1D", successCount: 1 });
   });
 
-  test.each(["R//P1D", "R/2030-01-10T03:00:00Z/P1D", "R1/2020-01-01T03:00:00Z/P1D"])(
+  it.each(["R//P1D", "R/2030-01-10T03:00:00Z/P1D", "R1/2020-01-01T03:00:00Z/P1D"])(
     "runs at once when its start is brought forward to %s",
     async (schedule) => {
       await chronos.post({ name: "job", schedule: "R/2031-01-10T03:00:00Z/P1D" });
@@ -88,14 +88,14 @@ describe.each(["this release", "an earlier release"])("a job stored by %s", (rel
   );
 });
 
-test("a changed repetition count applies", async () => {
+it("a changed repetition count applies", async () => {
   await chronos.post({ name: "job", schedule: "R5/2030-01-01T03:00:00Z/P1D" });
   await chronos.runDue();
   await chronos.post({ name: "job", schedule: "R6/2030-01-01T03:00:00Z/P1D" });
   expect(chronos.job("job").schedule).toBe("R6/2030-01-11T03:00:00.000Z/P1D");
 });
 
-test("a run that is due survives an update and a failover, and is caught up once", async () => {
+it("a run that is due survives an update and a failover, and is caught up once", async () => {
   const job = { name: "job", schedule: "R5/2030-01-11T03:00:00Z/P1D" };
   await chronos.post(job);
   vi.setSystemTime(new Date("2030-01-14T12:00:00Z"));
@@ -113,20 +113,20 @@ describe("parents", () => {
     await succeed("a");
   });
 
-  test("their successes are kept when the child or a parent is posted again", async () => {
+  it("their successes are kept when the child or a parent is posted again", async () => {
     await chronos.post({ name: "child", parents: ["c", "b", "a"], command: "edited" }, { name: "a", schedule: never });
     await succeed("b");
     await succeed("c");
     expect(await chronos.runDue()).toEqual(["child"]);
   });
 
-  test("their successes are reset when the parents change", async () => {
+  it("their successes are reset when the parents change", async () => {
     await chronos.post({ name: "child", parents: ["a", "b"] });
     await succeed("b");
     expect(await chronos.runDue()).toEqual([]);
   });
 
-  test("deleting one of several keeps the others and their successes", async () => {
+  it("deleting one of several keeps the others and their successes", async () => {
     await chronos.actions.remove("c");
     expect(chronos.job("child")).toMatchObject({ parents: ["a", "b"] });
     await succeed("b");
@@ -157,7 +157,7 @@ describe("run times", () => {
   const repeatedHour = ["11-03T05:30", "11-03T06:00", "11-03T06:30", "11-03T07:00"];
   const monthEnds = ["01-31T00:00", "02-28T00:00", "03-31T00:00", "04-30T00:00", "05-31T00:00"];
 
-  test.each([
+  it.each([
     ["R/2030-03-30T02:30:00Z/P1D", berlin, "2030-03-30T00:00", 30, spring],
     ["R/2030-03-31T02:30:00Z/P1D", berlin, "2030-03-30T00:00", 30, spring.slice(1)],
     ["30 2 * * *", berlin, "2030-03-30T00:00", 30, spring],
@@ -176,14 +176,14 @@ describe("run times", () => {
     expect(await runTimes({ schedule, scheduleTimeZone }, from, stepMinutes, expected.length)).toEqual(expected);
   });
 
-  test("a cron job catches up once, and a child inherits its schedule", async () => {
+  it("a cron job catches up once, and a child inherits its schedule", async () => {
     await chronos.post({ name: "job", schedule: "0 4 * * *" }, { name: "child", parents: ["job"] });
     expect([await runDueAt("2030-01-20T12:00:00Z"), await chronos.runDue()]).toEqual([["job"], ["child"]]);
     await chronos.actions.remove("job");
     expect([await chronos.runDue(), await runDueAt("2030-01-21T04:00:00Z")]).toEqual([[], ["child"]]);
   });
 
-  test.each([
+  it.each([
     [{ scheduleTimeZone: "Europe/Berln" }, "unknown time zone 'Europe/Berln'. Use an IANA name such as Europe/Berlin"],
     [{ scheduleTimeZone: "America/NewYork" }, "such as America/New_York"],
     [{ scheduleTimeZone: "CEST" }, "unknown time zone"],
@@ -196,7 +196,7 @@ describe("run times", () => {
     await expect(chronos.post({ name: "job", schedule: never, ...fields })).rejects.toThrow(message);
   });
 
-  test("a stored job with an unknown time zone keeps running in UTC", async () => {
+  it("a stored job with an unknown time zone keeps running in UTC", async () => {
     await chronos.post({ name: "job", schedule: "R/2030-01-11T03:00:00Z/P1D", scheduleTimeZone: "Asia/Tokyo" });
     for (const [path, data] of chronos.zookeeper.nodes) {
       chronos.zookeeper.nodes.set(path, Buffer.from(data.toString().replace("Asia/Tokyo", "CEST")));

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
 
 let chronos: SimulatedChronos;
@@ -16,7 +16,7 @@ async function startParent(fields: object = {}): Promise<string | undefined> {
 }
 
 // Executors of earlier releases end with TASK_FINISHED when a killed task exits 0.
-test.each(["TASK_FINISHED", "TASK_KILLED"] as const)(
+it.each(["TASK_FINISHED", "TASK_KILLED"] as const)(
   "a run killed on request is not a success when a new leader gets %s",
   async (state) => {
     const taskId = await startParent();
@@ -28,7 +28,7 @@ test.each(["TASK_FINISHED", "TASK_KILLED"] as const)(
   },
 );
 
-test("a run that the agent kills is not a success", async () => {
+it("a run that the agent kills is not a success", async () => {
   const taskId = await startParent();
   await chronos.update(taskId, "TASK_KILLING");
   await chronos.update(taskId, "TASK_FINISHED");
@@ -36,7 +36,7 @@ test("a run that the agent kills is not a success", async () => {
   expect(chronos.job("parent").successCount).toBe(0);
 });
 
-test("a drained run is retried by a new leader, and only the retry starts the children", async () => {
+it("a drained run is retried by a new leader, and only the retry starts the children", async () => {
   const taskId = await startParent();
   await chronos.update(taskId, "TASK_KILLING", drain);
   chronos = await chronos.failOver();
@@ -46,13 +46,13 @@ test("a drained run is retried by a new leader, and only the retry starts the ch
   expect([await chronos.runDue(), await chronos.runDue()]).toEqual([["parent"], ["child"]]);
 });
 
-test("a drained run without retries is an error that starts no children, even with softError", async () => {
+it("a drained run without retries is an error that starts no children, even with softError", async () => {
   await chronos.update(await startParent({ retries: 0, softError: true }), "TASK_KILLED", drain);
   expect(await chronos.launch()).toEqual([]);
   expect(chronos.job("parent")).toMatchObject({ successCount: 0, errorCount: 1 });
 });
 
-test("a killed async run cannot report a success", async () => {
+it("a killed async run cannot report a success", async () => {
   const taskId = await startParent({ async: true });
   await chronos.actions.killTasks("parent");
   await chronos.tracker.report(taskId ?? "", true);
@@ -60,7 +60,7 @@ test("a killed async run cannot report a success", async () => {
   expect(chronos.job("parent").successCount).toBe(0);
 });
 
-test("killing an async run that awaits its report ends the run", async () => {
+it("killing an async run that awaits its report ends the run", async () => {
   await chronos.update(await startParent({ async: true }), "TASK_FINISHED");
   await chronos.actions.killTasks("parent");
   expect(chronos.registry.get("parent")?.activity.active).toEqual([]);

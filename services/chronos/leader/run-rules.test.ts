@@ -1,6 +1,6 @@
 import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { type JobRecord, noActivity } from "@drover/lib/chronos/model/run";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { isBusy, launched, requeued, succeeded, withDueRun } from "./run-rules";
 
 const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
@@ -11,7 +11,7 @@ function record(schedule: string, concurrent: boolean): JobRecord {
   return { job: readScheduledJob(Buffer.from(body), defaults), activity: noActivity };
 }
 
-test("a launch uses one repetition, and a lost launch is requeued even while another run waits", () => {
+it("a launch uses one repetition, and a lost launch is requeued even while another run waits", () => {
   const due = withDueRun(record("R2/2030-01-01T00:00:00.000Z/PT10S", true), startMs);
   expect(due.job).toMatchObject({ schedule: "R2/2030-01-01T00:00:00.000Z/PT10S" });
   const first = launched(due, "agent", startMs + 25_000);
@@ -30,7 +30,7 @@ test("a launch uses one repetition, and a lost launch is requeued even while ano
   expect(end.job).toMatchObject({ successCount: 2, disabled: true });
 });
 
-test("a due run waits for the active run unless the job is concurrent", () => {
+it("a due run waits for the active run unless the job is concurrent", () => {
   const run = (concurrent: boolean) =>
     launched(withDueRun(record("R/2030-01-01T00:00:00Z/PT1S", concurrent), startMs), "agent", startMs);
   expect([isBusy(run(false)), isBusy(run(true))]).toEqual([true, false]);

@@ -4,7 +4,7 @@ import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import type { SMTPServerOptions } from "smtp-server";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { readSettings } from "../settings";
 import { startMailServer } from "../test/mail-server";
 import { never, SimulatedChronos } from "../test/simulated-chronos";
@@ -49,7 +49,7 @@ async function failJob(fields: object): Promise<JobFailure> {
 
 const owner = "ann@example.com";
 
-test("mails each owner that is an address, once the retries are used up", async () => {
+it("mails each owner that is an address, once the retries are used up", async () => {
   const { mails, flags } = await startRelay();
   const owners = `${owner}, data team,Bob <bob@example.com>, x@example.com\r\nBcc: eve@example.com`;
   await notifierWith(flags).notify(await failJob({ owner: owners }));
@@ -58,7 +58,7 @@ test("mails each owner that is an address, once the retries are used up", async 
     expect(mails[0]?.text).toContain(line);
 });
 
-test("a run that succeeds or is killed on request is not reported", async () => {
+it("a run that succeeds or is killed on request is not reported", async () => {
   const chronos = await SimulatedChronos.start();
   await chronos.post({ name: "report", command: "x", schedule: never, retries: 0, owner });
   await chronos.update(await chronos.run("report"), "TASK_FINISHED");
@@ -68,7 +68,7 @@ test("a run that succeeds or is killed on request is not reported", async () => 
   expect(chronos.failures).toEqual([]);
 });
 
-test.each([
+it.each([
   ["without TLS", { hideSTARTTLS: true, disabledCommands: ["STARTTLS"] }],
   ["with an untrusted certificate", {}],
 ])("sends a password to a server %s only if mail_require_tls is false", async (_, options) => {
@@ -82,7 +82,7 @@ test.each([
   expect(mails).toMatchObject([{ to: owner, user: "drover" }]);
 });
 
-test("retries a mail that is deferred, but not one that is rejected", async () => {
+it("retries a mail that is deferred, but not one that is rejected", async () => {
   const codes = [550, 451];
   const { mails, flags } = await startRelay({
     onRcptTo: (_address, _session, done) =>
@@ -92,14 +92,14 @@ test("retries a mail that is deferred, but not one that is rejected", async () =
   expect(mails).toMatchObject([{ to: owner }]);
 });
 
-test("posts upstream's payload, retries after a 503, and reports that the job was disabled", async () => {
+it("posts upstream's payload, retries after a 503, and reports that the job was disabled", async () => {
   const { posts, flags } = await startWebhook([503]);
   await notifierWith(flags).notify({ ...(await failJob({ owner: "data team" })), isDisabledNow: true });
   const failed = { subject: "[prod] [Chronos] job 'report' failed!", to: "data team", job: "report", errorCount: "1" };
   expect(posts).toMatchObject([failed, failed, { subject: "[prod] [Chronos] job 'report' disabled" }]);
 });
 
-test("posts for a job without an owner, and drops messages when the queue is full", async () => {
+it("posts for a job without an owner, and drops messages when the queue is full", async () => {
   const { posts, flags } = await startWebhook();
   const [notifier, failure] = [notifierWith(flags, { maxQueued: 2 }), await failJob({})];
   await Promise.all([1, 2, 3].map(() => notifier.notify(failure)));

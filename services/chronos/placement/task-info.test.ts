@@ -1,7 +1,7 @@
 import { readScheduledJob } from "@drover/lib/chronos/model/job-request";
 import { newRun } from "@drover/lib/chronos/model/run";
 import type { Offer } from "@drover/lib/mesos/types";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { satisfiesConstraint } from "./constraints";
 import { taskInfo } from "./task-info";
 
@@ -25,7 +25,7 @@ function task(job: object, given?: string) {
 }
 
 describe("the task", () => {
-  test("is named after the job, and gets run variables that the job cannot override", () => {
+  it("is named after the job, and gets run variables that the job cannot override", () => {
     const environmentVariables = ["LEVEL", "HOST"].map((name) => ({ name, value: "1" }));
     const info = task({ command: "x", owner: "ops@example.org", environmentVariables });
     expect(info).toMatchObject({ name: "ChronosTask:backup", task_id: { value: "ct:1234:2:backup:" } });
@@ -45,7 +45,7 @@ describe("the task", () => {
     });
   });
 
-  test.each([
+  it.each([
     ["a shell command", { command: "echo" }, undefined, { shell: true, value: "echo" }],
     ["with arguments", { command: "echo", arguments: ["a", "b"] }, undefined, { shell: true, value: "echo a b" }],
     [
@@ -84,7 +84,7 @@ describe("the task", () => {
     expect(rest).toEqual({ ...command, user: "root" });
   });
 
-  test("has its fetch URIs and maximum completion time", () => {
+  it("has its fetch URIs and maximum completion time", () => {
     const info = task({ command: "x", fetch: [{ uri: "http://h/a.tgz", output_file: "b" }], maxCompletionTime: 60 });
     expect(info.command?.uris).toEqual([
       { value: "http://h/a.tgz", extract: true, executable: false, cache: false, output_file: "b" },
@@ -92,7 +92,7 @@ describe("the task", () => {
     expect(info.max_completion_time).toEqual({ nanoseconds: 60e9 });
   });
 
-  test("has a Docker container with volumes, parameters and networks", () => {
+  it("has a Docker container with volumes, parameters and networks", () => {
     const container = {
       type: "docker",
       image: "backup:1",
@@ -137,7 +137,7 @@ describe("the task", () => {
     });
   });
 
-  test("of a custom executor carries its flags and command", () => {
+  it("of a custom executor carries its flags and command", () => {
     const info = task({ command: "go", executor: "/opt/executor", executorFlags: "-v" });
     expect(info.command).toBeUndefined();
     expect(info.executor).toMatchObject({ executor_id: { value: "backup" }, command: { value: "/opt/executor" } });
@@ -145,7 +145,7 @@ describe("the task", () => {
   });
 });
 
-test.each([
+it.each([
   [["rack", "EQUALS", "r1"], true],
   [["rack", "EQUALS", "r"], false],
   [["hostname", "EQUALS", "slave-000"], true],

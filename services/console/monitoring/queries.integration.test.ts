@@ -1,5 +1,5 @@
 import { promtool } from "@drover/lib/test/promtool";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { appCharts, type ChartQueries, clusterCharts, machineCharts } from "./queries";
 
 /** Values in promtool's notation, one every 15 s. */
@@ -16,7 +16,7 @@ const input = {
 const queriesOf = (charts: ChartQueries[]) =>
   charts.flatMap(({ series }) => (typeof series === "string" ? [series] : Object.values(series)));
 
-test("Prometheus accepts every chart's query, and selects only the app or machine that was named", async () => {
+it("Prometheus accepts every chart's query, and selects only the app or machine that was named", async () => {
   const odd = 'a"} or {x="\\ (\n';
   const [cpu, , , , , , , requests, errors] = queriesOf(appCharts("/shop/web", "60s"));
   const [clusterCpu, ...cluster] = queriesOf(clusterCharts("60s"));

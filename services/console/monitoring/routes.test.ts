@@ -1,6 +1,6 @@
 import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { readSettings } from "../settings";
 import { MockCluster } from "../test/mock-cluster";
 import { firingAlert, type MockMonitoring } from "../test/mock-monitoring";
@@ -18,7 +18,7 @@ async function start(monitoring?: MockMonitoring): Promise<(path: string) => Pro
   return (path) => fetch(`http://127.0.0.1:${server.port}/api/${path}`);
 }
 
-test("distinguishes disabled from unavailable monitoring", async () => {
+it("distinguishes disabled from unavailable monitoring", async () => {
   const [off, down] = [await start(), await start({ alerts: [], isDown: true })];
   for (const path of ["alerts", "charts/cluster"]) {
     expect(await (await off(path)).json()).toMatchObject({ state: "off" });
@@ -27,7 +27,7 @@ test("distinguishes disabled from unavailable monitoring", async () => {
   }
 });
 
-test("lists critical alerts first and silenced ones last, and links only to web pages", async () => {
+it("lists critical alerts first and silenced ones last, and links only to web pages", async () => {
   const get = await start({
     alerts: [
       { ...firingAlert("A", "silenced", { severity: "critical" }), status: { state: "suppressed" } },
@@ -43,7 +43,7 @@ test("lists critical alerts first and silenced ones last, and links only to web 
   ]);
 });
 
-test("a chart keeps gaps in its data, and an unknown range is rejected", async () => {
+it("a chart keeps gaps in its data, and an unknown range is rejected", async () => {
   const get = await start({ alerts: [] });
   const { step, charts } = (await (await get("charts/machine/slave-000?range=24h")).json()) as ChartsResponse;
   const [disk] = charts.find(({ unit }) => unit === "percent")?.series ?? [];

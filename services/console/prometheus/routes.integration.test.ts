@@ -4,7 +4,7 @@ import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { scrape } from "@drover/lib/test/promtool";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { SimulatedMarathon } from "../../marathon/test/simulated-marathon";
 import { readSettings } from "../settings";
 import { MockCluster } from "../test/mock-cluster";
@@ -54,7 +54,7 @@ afterEach(async () => {
 
 const discover = async (kind: string) => (await fetch(`${url}/discovery/${kind}`)).json();
 
-test("reports every master, and each slave once even if it was recreated", async () => {
+it("reports every master, and each slave once even if it was recreated", async () => {
   expect(await scrape(`${url}/metrics/mesos`)).toMatchObject({
     'drover_mesos_master_up{machine="ops110"}': 1,
     'drover_mesos_master_up{machine="ops120"}': 0,
@@ -70,7 +70,7 @@ test("reports every master, and each slave once even if it was recreated", async
   expect(slaves).toContainEqual({ targets: ["10.0.0.20"], labels: { machine: "slave-000" } });
 });
 
-test("without a leader, metrics are still served, and discovery fails instead of dropping the targets", async () => {
+it("without a leader, metrics are still served, and discovery fails instead of dropping the targets", async () => {
   cluster.isElected = false;
   const metrics = await scrape(`${url}/metrics/mesos`);
   expect(metrics['drover_mesos_master_elected{machine="ops100"}']).toBe(0);
@@ -78,7 +78,7 @@ test("without a leader, metrics are still served, and discovery fails instead of
   for (const kind of ["slaves", "apps"]) expect((await fetch(`${url}/discovery/${kind}`)).status).toBe(503);
 });
 
-test("discovers the apps and pods that opt in, and names invalid labels", async () => {
+it("discovers the apps and pods that opt in, and names invalid labels", async () => {
   const deploy = (id: string, labels?: object) =>
     marathon.ok("PUT", `/v2/apps/${id}`, {
       cmd: "serve",

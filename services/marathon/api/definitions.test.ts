@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import type { TaskInfo } from "@drover/lib/mesos/types";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 import type { SimulatedTask } from "../test/simulated-mesos";
 
@@ -39,7 +39,7 @@ function portVariablesOf({ command }: TaskInfo): object {
   return Object.fromEntries(variables.map(({ name, value }) => [name, value]));
 }
 
-test.each<[string, object[], object[], object]>([
+it.each<[string, object[], object[], object]>([
   [
     "host ports in bridge mode",
     bridge,
@@ -66,7 +66,7 @@ test.each<[string, object[], object[], object]>([
   expect(portVariablesOf(info)).toEqual(expected);
 });
 
-test.each<[string, object, object]>([
+it.each<[string, object, object]>([
   [
     "enum values in any letter case",
     {
@@ -151,13 +151,13 @@ test.each<[string, object, object]>([
   expect({ app: await create(fields) }).toMatchObject({ app: expected });
 });
 
-test("places an app by a pattern in Java's syntax", async () => {
+it("places an app by a pattern in Java's syntax", async () => {
   expect((await launch({ constraints: [["hostname", "LIKE", "(?i)\\QAGENT-\\E[\\d&&[^1]]"]] })).agentId).toBe(
     "agent-2",
   );
 });
 
-test("maps one host port for TCP and UDP separately", async () => {
+it("maps one host port for TCP and UDP separately", async () => {
   const portMappings = ["tcp", "udp"].map((protocol) => ({ containerPort: 53, hostPort: 31053, protocol }));
   const { info } = await launch({ networks: bridge, container: { docker, portMappings } });
   expect(info.container?.docker?.port_mappings).toEqual(
@@ -166,7 +166,7 @@ test("maps one host port for TCP and UDP separately", async () => {
   expect(info.resources?.find(({ name }) => name === "ports")?.ranges?.range).toEqual([{ begin: 31053, end: 31053 }]);
 });
 
-test("an app with a COMMAND and a Mesos check is healthy when the first one passes", async () => {
+it("an app with a COMMAND and a Mesos check is healthy when the first one passes", async () => {
   const task = await launch({
     healthChecks: [{ protocol: "COMMAND", command: { value: "true" } }, { protocol: "MESOS_TCP" }],
   });
@@ -178,7 +178,7 @@ test("an app with a COMMAND and a Mesos check is healthy when the first one pass
   ]);
 });
 
-test("ignores the version of a whole app, and rejects it in a partial update", async () => {
+it("ignores the version of a whole app, and rejects it in a partial update", async () => {
   const exported = { cmd: "serve", version: "2020-01-01T00:00:00.000Z" };
   const statuses: number[] = [];
   for (const query of ["", "?force=true&partialUpdate=false", "?force=true"])
@@ -186,7 +186,7 @@ test("ignores the version of a whole app, and rejects it in a partial update", a
   expect(statuses).toEqual([201, 200, 422]);
 });
 
-test("an app can still be scaled after its group starts to enforce another role", async () => {
+it("an app can still be scaled after its group starts to enforce another role", async () => {
   await marathon.ok("PUT", "/v2/groups/shop", {
     groups: [{ id: "db", enforceRole: false, apps: [{ id: "a", cmd: "x" }] }],
   });
@@ -195,7 +195,7 @@ test("an app can still be scaled after its group starts to enforce another role"
   expect((await marathon.ok("GET", "/v2/apps/shop/db/a")).app).toMatchObject({ role: "*", instances: 2 });
 });
 
-test("fills in upstream's defaults for a pod, and accepts its spellings", async () => {
+it("fills in upstream's defaults for a pod, and accepts its spellings", async () => {
   const container = {
     resources: {},
     user: "",
@@ -222,7 +222,7 @@ const resident = (persistent: object, more: object = {}): object => ({
   container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 1, ...persistent } }] },
 });
 
-test.each<[string, string, object]>([
+it.each<[string, string, object]>([
   ["/args", "apps", { id: "/app", args: [] }],
   ["/acceptedResourceRoles", "apps", resident({}, { acceptedResourceRoles: ["shop"] })],
   [
@@ -243,7 +243,7 @@ test.each<[string, string, object]>([
   });
 });
 
-test.each<[object, string, string]>([
+it.each<[object, string, string]>([
   [
     { mem: 32 },
     "Container exited with status 137",

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { apps, pods } from "../test/any-definition";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
@@ -34,14 +34,14 @@ async function expectNoChange(path: string, unwrap = (body: { app?: unknown }): 
   expect(marathon.leader.state.root.specs).toEqual(before);
 }
 
-test("an exported app deploys again with no change, alone and in its groups", () =>
+it("an exported app deploys again with no change, alone and in its groups", () =>
   forAccepted(apps, "/v2/apps/shop/web/app", async () => {
     await expectNoChange("/v2/apps/shop/web/app", ({ app }) => app);
     await expectNoChange("/v2/groups/shop");
     await expectNoChange("/v2/groups");
   }));
 
-test("an exported pod deploys again with no change, alone and in its group", () =>
+it("an exported pod deploys again with no change, alone and in its group", () =>
   forAccepted(pods, "/v2/pods/shop/web/pod", async () => {
     await expectNoChange("/v2/pods/shop/web/pod");
     await expectNoChange("/v2/groups/shop");

@@ -1,5 +1,5 @@
 import { scrape } from "@drover/lib/test/promtool";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../test/simulated-mesos"));
@@ -12,7 +12,7 @@ afterEach(() => marathon.close());
 
 const metrics = () => scrape(`${marathon.url}/metrics/prometheus`);
 
-test("counts an app's crashes without adding series, and drops its series when it is deleted", async () => {
+it("counts an app's crashes without adding series, and drops its series when it is deleted", async () => {
   await marathon.ok("PUT", "/v2/apps/shop/web", { cmd: "serve", instances: 2, mem: 32, backoffFactor: 1 });
   await marathon.settle();
   const before = await metrics();
@@ -37,14 +37,14 @@ test("counts an app's crashes without adding series, and drops its series when i
   expect(marathon.leader.tracker.restarts.size).toBe(0);
 });
 
-test("a stuck deployment keeps its age across a failover", async () => {
+it("a stuck deployment keeps its age across a failover", async () => {
   await marathon.ok("PUT", "/v2/apps/huge", { cmd: "serve", cpus: 1_000_000 });
   await marathon.advance(20);
   await marathon.failOver();
   expect((await metrics())['drover_marathon_deployment_age_seconds{app="/huge"}']).toBeCloseTo(20, 0);
 });
 
-test("counts an app as stable only while no task of its configuration has failed", async () => {
+it("counts an app as stable only while no task of its configuration has failed", async () => {
   const stableSeconds = async () => (await metrics())['drover_marathon_stable_seconds{app="/web"}'];
   await marathon.ok("PUT", "/v2/apps/web", { cmd: "crash", mem: 32 });
   await marathon.settle();

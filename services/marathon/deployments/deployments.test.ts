@@ -2,7 +2,7 @@ import type { Instance } from "@drover/lib/marathon/model/instance";
 import { emptyRoot, type GroupInfo, type Root, withoutSpec, withSpec } from "@drover/lib/marathon/model/root";
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 import { RateLimiter } from "../leader/rate-limiter";
 import { recordOf } from "../state/history";
 import { planScale, planUpgrade, type TaskView, upgradeLimits } from "./instance-changes";
@@ -25,7 +25,7 @@ describe("a plan", () => {
     { ...scaled, versionInfo: { lastScalingAt: later, lastConfigChangeAt: "2024-01-02T03:04:05.678Z" } },
   ].reduce(withSpec, withoutSpec(before, "/old"));
 
-  test("stops removed apps, starts new ones, then scales in dependency order", () => {
+  it("stops removed apps, starts new ones, then scales in dependency order", () => {
     const changes = changesBetween(before, after);
     expect(changes.map(({ id }) => id).sort()).toEqual(["/changed", "/new", "/old", "/scaled"]);
     expect(planSteps(changes, after)).toEqual([
@@ -52,7 +52,7 @@ describe("a rollback", () => {
     return [...rolledBack(now, changesBetween(before, after), groups).groups.values()].filter(({ id }) => id !== "/");
   };
 
-  test("restores groups with their dependencies", () => {
+  it("restores groups with their dependencies", () => {
     const before = root(group("/a", "/b"), group("/a/c", "/b"));
     expect(groupsAfterRollback(before, root())).toEqual([group("/a", "/b"), group("/a/c", "/b")]);
     expect(groupsAfterRollback(before, root(group("/a"), group("/a/c", "/b")))).toEqual(
@@ -60,7 +60,7 @@ describe("a rollback", () => {
     );
   });
 
-  test("removes the groups that the deployment created, unless they were changed or populated since", () => {
+  it("removes the groups that the deployment created, unless they were changed or populated since", () => {
     const after = withSpec(root(), appOf({ id: "/a/b/app" }));
     expect(groupsAfterRollback(root(), after)).toEqual([]);
     const later = withSpec(after, appOf({ id: "/a/later" }));
@@ -87,7 +87,7 @@ function coin(seed: number): () => boolean {
 }
 
 describe("an upgrade", () => {
-  test.each([
+  it.each([
     [4, 1, 1, { minimumHealthy: 4, capacity: 8 }],
     [4, 0.5, 0, { minimumHealthy: 2, capacity: 4 }],
     [3, 0.5, 0.5, { minimumHealthy: 2, capacity: 4 }],
@@ -101,7 +101,7 @@ describe("an upgrade", () => {
     },
   );
 
-  test("stays within its health and capacity limits, and finishes", () => {
+  it("stays within its health and capacity limits, and finishes", () => {
     const share = fc.constantFrom(0, 0.25, 0.5, 0.75, 1);
     const setting = fc.record({
       instances: fc.integer({ min: 1, max: 8 }),
@@ -146,7 +146,7 @@ describe("scaling", () => {
   const app = { instances: 2, killSelection: "YOUNGEST_FIRST" as const };
   const [oldest, middle, youngest] = [task(true, true), task(true, true), task(true, true)];
 
-  test("kills tasks that are not serving first, then by age", () => {
+  it("kills tasks that are not serving first, then by age", () => {
     const unhealthy = task(true, false, { stagedAt: "a" });
     expect(planScale({ ...app, instances: 1 }, [oldest, unhealthy, youngest], "").kill).toEqual([
       unhealthy.instance,
@@ -156,12 +156,12 @@ describe("scaling", () => {
     expect(planScale(oldestFirst, [oldest, middle, youngest], "").kill).toEqual([oldest.instance]);
   });
 
-  test("keeps the remaining tasks in different zones", () => {
+  it("keeps the remaining tasks in different zones", () => {
     const tasks = ["a", "a", "b"].map((zone) => task(true, true, { zone }));
     expect(planScale(app, tasks, "").kill).toEqual([tasks[1]?.instance]);
   });
 
-  test("waits for new tasks to serve and killed tasks to exit, but not for old tasks", () => {
+  it("waits for new tasks to serve and killed tasks to exit, but not for old tasks", () => {
     const unhealthy = task(true, false, { stagedAt: "a" });
     expect(planScale(app, [oldest, unhealthy], "b").isDone).toBe(true);
     expect(planScale(app, [oldest, unhealthy], "a").isDone).toBe(false);
@@ -171,7 +171,7 @@ describe("scaling", () => {
   });
 });
 
-test("launch backoff grows to its limit, and resets after a stable run or an update", () => {
+it("launch backoff grows to its limit, and resets after a stable run or an update", () => {
   const delays = new RateLimiter();
   const app = appOf({ backoffSeconds: 2, backoffFactor: 2, maxLaunchDelaySeconds: 5 });
   const remaining = [0, 1, 2].map(() => {
@@ -187,7 +187,7 @@ test("launch backoff grows to its limit, and resets after a stable run or an upd
   expect(delays.leftMs(app, 0)).toBe(0);
 });
 
-test("failures of an old configuration do not affect the backoff of the new one", () => {
+it("failures of an old configuration do not affect the backoff of the new one", () => {
   const delays = new RateLimiter();
   const [old, fresh] = [appOf({ backoffSeconds: 1 }), appOf({ backoffSeconds: 8 }, "2025-01-01T00:00:00.000Z")];
   delays.failed(fresh, 0);

@@ -1,14 +1,14 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { freePort } from "@drover/lib/test/port";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { HealthMonitor } from "./health-monitor";
 
 afterEach(() => {
   vi.useRealTimers();
 });
 
-test("a task that is killed as unhealthy is not checked again", async () => {
+it("a task that is killed as unhealthy is not checked again", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const check = { protocol: "TCP", gracePeriodSeconds: 0, maxConsecutiveFailures: 1, intervalSeconds: 5 };
   const app = appOf({ healthChecks: [check] });

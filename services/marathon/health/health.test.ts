@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { type CheckResult, exceedsFailureLimit, type Health, overallHealth, timerMs, withResult } from "./health";
 
 const limits = { gracePeriodSeconds: 10, maxConsecutiveFailures: 2 };
@@ -13,7 +13,7 @@ function play(results: [second: number, result: CheckResult][]): Health | undefi
   );
 }
 
-test("failures in the grace period do not count, until the first success", () => {
+it("failures in the grace period do not count, until the first success", () => {
   expect(
     play([
       [1, bad],
@@ -29,7 +29,7 @@ test("failures in the grace period do not count, until the first success", () =>
   ).toMatchObject({ alive: false, consecutiveFailures: 1, firstSuccess: at(1) });
 });
 
-test("a success resets the consecutive failures", () => {
+it("a success resets the consecutive failures", () => {
   expect(
     play([
       [1, ok],
@@ -46,13 +46,13 @@ test("a success resets the consecutive failures", () => {
   });
 });
 
-test("the failure limit applies only when exceeded, and 0 disables it", () => {
+it("the failure limit applies only when exceeded, and 0 disables it", () => {
   const failures = (count: number): Health => ({ alive: false, consecutiveFailures: count });
   expect([2, 3].map((count) => exceedsFailureLimit(failures(count), limits))).toEqual([false, true]);
   expect(exceedsFailureLimit(failures(99), { ...limits, maxConsecutiveFailures: 0 })).toBe(false);
 });
 
-test.each<[(boolean | undefined)[], boolean | undefined]>([
+it.each<[(boolean | undefined)[], boolean | undefined]>([
   [[true, true], true],
   [[true, undefined], undefined],
   [[false, undefined], false],
@@ -62,6 +62,6 @@ test.each<[(boolean | undefined)[], boolean | undefined]>([
   expect(overallHealth(health)).toBe(overall);
 });
 
-test("intervals are clamped between one second and the largest timer delay", () => {
+it("intervals are clamped between one second and the largest timer delay", () => {
   expect([0, 0.5, 20, 1e12].map(timerMs)).toEqual([1_000, 1_000, 20_000, 2_147_483_647]);
 });

@@ -2,7 +2,7 @@ import { healthEmbeds } from "@drover/lib/marathon/read-services";
 import type { App } from "@drover/lib/marathon/types";
 import type { TaskState, TaskStatus } from "@drover/lib/mesos/types";
 import { describeVerdict, verdictOf } from "@drover/lib/verdict/verdict";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../test/simulated-mesos"));
@@ -29,7 +29,7 @@ async function app(): Promise<App> {
   return { healthChecks: [], readinessChecks: [], fetch: [], ...app };
 }
 
-test("a crash loop keeps its start and count across a failover, and shows while a task is running", async () => {
+it("a crash loop keeps its start and count across a failover, and shows while a task is running", async () => {
   await deploy({ mem: 32 });
   const outOfMemory = { message: "Killed", reason: "REASON_CONTAINER_LIMITATION_MEMORY" } as const;
   await exit("TASK_FAILED", outOfMemory);
@@ -47,7 +47,7 @@ test("a crash loop keeps its start and count across a failover, and shows while 
   expect(verdictOf(await app()).state).toBe("healthy");
 });
 
-test("the count starts again after a quiet period, and with a new configuration", async () => {
+it("the count starts again after a quiet period, and with a new configuration", async () => {
   await deploy();
   await exit("TASK_FAILED");
   await exit("TASK_FAILED");
@@ -60,14 +60,14 @@ test("the count starts again after a quiet period, and with a new configuration"
   expect((await app()).failureHistory?.count).toBe(1);
 });
 
-test("a successful exit counts as a restart, but is not the last task failure", async () => {
+it("a successful exit counts as a restart, but is not the last task failure", async () => {
   await deploy();
   await exit("TASK_FINISHED");
   expect((await app()).failureHistory?.recent).toMatchObject([{ state: "TASK_FINISHED" }]);
   expect((await app()).lastTaskFailure).toBeUndefined();
 });
 
-test("a task that Marathon kills for its health names the check and the cause", async () => {
+it("a task that Marathon kills for its health names the check and the cause", async () => {
   const check = { path: "/healthz", gracePeriodSeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 1 };
   await deploy({ healthChecks: [check] });
   await marathon.advance(5);
@@ -77,7 +77,7 @@ test("a task that Marathon kills for its health names the check and the cause", 
   });
 });
 
-test("a task that Mesos kills for its health names the check", async () => {
+it("a task that Mesos kills for its health names the check", async () => {
   await deploy({ healthChecks: [{ protocol: "MESOS_HTTP", path: "/healthz" }] });
   await exit("TASK_KILLED", { healthy: false });
   expect((await app()).failureHistory).toMatchObject({

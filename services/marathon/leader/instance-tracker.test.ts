@@ -5,7 +5,7 @@ import { emptyRoot, withSpec } from "@drover/lib/marathon/model/root";
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import type { TaskState, TaskStatus } from "@drover/lib/mesos/types";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { RunningDeployment } from "../deployments/running-deployment";
 import { EventBus } from "../events/event-bus";
 import { HealthMonitor } from "../health/health-monitor";
@@ -62,14 +62,14 @@ function trackerOf() {
   return { tracker, update, current, releases, killed, published, context };
 }
 
-test("wiping an unreachable task releases its volumes", async () => {
+it("wiping an unreachable task releases its volumes", async () => {
   const { tracker, update, current, releases } = trackerOf();
   await update("TASK_UNREACHABLE");
   await tracker.stop(current() ?? resident, true);
   expect([current(), releases.pending()]).toEqual([undefined, [resident.id]]);
 });
 
-test("a stopping task is expunged when its agent becomes unreachable, and killed if it returns", async () => {
+it("a stopping task is expunged when its agent becomes unreachable, and killed if it returns", async () => {
   const { tracker, update, current, killed } = trackerOf();
   await tracker.stop(resident);
   await update("TASK_UNREACHABLE");
@@ -79,7 +79,7 @@ test("a stopping task is expunged when its agent becomes unreachable, and killed
   expect([current()?.state, killed]).toEqual(["RESERVED", [taskId]]);
 });
 
-test("TASK_KILLING is published to proxies before the kill is sent, also with wipe", async () => {
+it("TASK_KILLING is published to proxies before the kill is sent, also with wipe", async () => {
   const { tracker, current, killed, published, context } = trackerOf();
   await tracker.retire({ ...resident, hostPorts: [31_000] }, true);
   expect([published.at(-1)?.taskStatus, current()?.wipe, killed]).toEqual(["TASK_KILLING", true, []]);
@@ -87,13 +87,13 @@ test("TASK_KILLING is published to proxies before the kill is sent, also with wi
   expect(killed).toEqual([taskId]);
 });
 
-test("a task on a draining agent can be replaced before it exits", async () => {
+it("a task on a draining agent can be replaced before it exits", async () => {
   const { update, current } = trackerOf();
   await update("TASK_KILLING", taskId, { reason: "REASON_AGENT_DRAINING" });
   expect(current()).toMatchObject({ state: "TASK_KILLING", goal: "stop" });
 });
 
-test("the termination event of an unknown task names its app", async () => {
+it("the termination event of an unknown task names its app", async () => {
   const { update, published } = trackerOf();
   await update("TASK_FAILED", "prod_web.v2.instance-7._app.1");
   expect(published.at(-1)).toMatchObject({
@@ -102,7 +102,7 @@ test("the termination event of an unknown task names its app", async () => {
   });
 });
 
-test("a task that ran and failed counts as deployed, and its instance is reused", async () => {
+it("a task that ran and failed counts as deployed, and its instance is reused", async () => {
   const stateless = { ...resident, id: "prod_db.instance-2", taskId: "prod_db.instance-2._app.1" };
   const { volumes: _volumes, startedAt: _startedAt, ...staging } = { ...stateless, state: "TASK_STAGING" as const };
   const { tracker, update, context } = trackerOf();
@@ -123,7 +123,7 @@ test("a task that ran and failed counts as deployed, and its instance is reused"
   expect(deployment.countFailed(app.id, new Set())).toBe(1);
 });
 
-test.each([
+it.each([
   ["TASK_STARTING", undefined, "at once"],
   ["TASK_STARTING", resident.volumes, "once stored"],
   ["TASK_RUNNING", undefined, "once stored"],

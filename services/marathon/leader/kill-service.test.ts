@@ -1,8 +1,8 @@
 import { createLogger } from "@drover/lib/log";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { KillService } from "./kill-service";
 
-test("kills are retried after the timeout, and sooner after a master failover", () => {
+it("kills are retried after the timeout, and sooner after a master failover", () => {
   const sent: string[] = [];
   const kill = async (taskId: string) => void sent.push(taskId);
   const killer = new KillService(kill, { chunkSize: 1, retryMs: 30_000 }, createLogger("marathon", "silent"));
@@ -20,7 +20,7 @@ test("kills are retried after the timeout, and sooner after a master failover", 
   expect(sent.at(-1)).toBe("b");
 });
 
-test("a delayed kill does not count towards the chunk size until it is sent", () => {
+it("a delayed kill does not count towards the chunk size until it is sent", () => {
   const sent: string[] = [];
   const kill = async (taskId: string) => void sent.push(taskId);
   const killer = new KillService(kill, { chunkSize: 1, retryMs: 30_000 }, createLogger("marathon", "silent"));

@@ -1,11 +1,11 @@
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { Offer } from "@drover/lib/mesos/types";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { LaunchQueue } from "./launch-queue";
 
 const offer = { agent_id: { value: "s" } } as Offer;
 
-test("offer statistics reset on a configuration change, but not on scaling", () => {
+it("offer statistics reset on a configuration change, but not on scaling", () => {
   const queue = new LaunchQueue();
   const unusedOffers = () => queue.describe(0)[0]?.processedOffersSummary.unusedOffersCount;
   const app = appOf({ cpus: 99 });

@@ -11,7 +11,7 @@ import { rules } from "@drover/lib/marathon/test/sample-app";
 import type { Offer } from "@drover/lib/mesos/types";
 import { almostValid } from "@drover/lib/test/schema-arbitrary";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { launchOn } from "./launch";
 
 const root = emptyRoot("2024-01-01T00:00:00.000Z");
@@ -43,7 +43,7 @@ function accepted(read: () => Unversioned): RunSpec | undefined {
 }
 
 /** An exception during matching would stop all launches. */
-test.each<[string, fc.Arbitrary<unknown>, (body: object) => Unversioned]>([
+it.each<[string, fc.Arbitrary<unknown>, (body: object) => Unversioned]>([
   [
     "app",
     almostValid(appSchema),

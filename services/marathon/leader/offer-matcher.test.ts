@@ -1,7 +1,7 @@
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import fc from "fast-check";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { type Agent, SimulatedOffers } from "../test/simulated-offers";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -22,7 +22,7 @@ const service = (instances: number, more = {}) => appOf({ instances, cpus: 1, po
 const cluster = (capacities: fc.Arbitrary<number>) =>
   fc.array(fc.record({ zone: fc.constantFrom("a", "b", "c"), capacity: capacities }), { minLength: 1, maxLength: 9 });
 
-test("instance counts differ by at most one between agents with free capacity", async () => {
+it("instance counts differ by at most one between agents with free capacity", async () => {
   await fc.assert(
     fc.asyncProperty(cluster(fc.nat(8)), fc.integer({ min: 1, max: 40 }), async (agents, wanted) => {
       const counts = await placed(service(wanted), agents);
@@ -39,7 +39,7 @@ test("instance counts differ by at most one between agents with free capacity", 
   );
 });
 
-test("an agent that is first offered to another of Marathon's roles still gets its share", async () => {
+it("an agent that is first offered to another of Marathon's roles still gets its share", async () => {
   const offers = largeCluster(3);
   offers.enqueue(service(6));
   await offers.round([0, 1, 2], { 2: "other" });
@@ -47,7 +47,7 @@ test("an agent that is first offered to another of Marathon's roles still gets i
   expect(await offers.settle()).toEqual([2, 2, 2]);
 });
 
-test("instances are spread evenly over agents and zones when capacity allows", async () => {
+it("instances are spread evenly over agents and zones when capacity allows", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 30 }), async (perZone, wanted) => {
       const zones = ["a", "b", "c"];
@@ -60,13 +60,13 @@ test("instances are spread evenly over agents and zones when capacity allows", a
   );
 });
 
-test("a large app is placed in one round of offers", async () => {
+it("a large app is placed in one round of offers", async () => {
   const offers = largeCluster(2);
   offers.enqueue(service(500));
   expect(await offers.round([0, 1])).toEqual([250, 250]);
 });
 
-test("instances are spread evenly when offers arrive one at a time, in any order", async () => {
+it("instances are spread evenly when offers arrive one at a time, in any order", async () => {
   const order = fc.array(fc.nat(4), { maxLength: 8 });
   await fc.assert(
     fc.asyncProperty(order, fc.integer({ min: 1, max: 30 }), async (early, wanted) => {
@@ -85,7 +85,7 @@ test("instances are spread evenly when offers arrive one at a time, in any order
   );
 });
 
-test("two instances share a zone only if the other zone makes no offers", async () => {
+it("two instances share a zone only if the other zone makes no offers", async () => {
   const offers = new SimulatedOffers(["a", "a", "b"].map((zone) => ({ zone, capacity: 5 })));
   await offers.round([0, 1, 2]);
   offers.enqueue(service(2));
@@ -97,7 +97,7 @@ test("two instances share a zone only if the other zone makes no offers", async 
   expect(await offers.round([0, 1])).toEqual([2, 1, 1]);
 });
 
-test.each([
+it.each([
   [1, 1],
   [4, 2],
   [500, 250],
@@ -108,7 +108,7 @@ test.each([
   expect(await offers.round([1])).toEqual([taken, wanted - taken]);
 });
 
-test("an agent that stops offering delays placement briefly, and only once", async () => {
+it("an agent that stops offering delays placement briefly, and only once", async () => {
   const offers = largeCluster(2);
   await offers.round([0, 1]);
   offers.enqueue(service(40));
@@ -120,14 +120,14 @@ test("an agent that stops offering delays placement briefly, and only once", asy
   expect(await offers.round([0])).toEqual([44, 0]);
 });
 
-test("an agent that does not match does not delay placement", async () => {
+it("an agent that does not match does not delay placement", async () => {
   const offers = largeCluster(2);
   offers.enqueue(service(4, { constraints: [["hostname", "IS", "node0"]] }));
   await offers.round([1]);
   expect(await offers.round([0])).toEqual([4, 0]);
 });
 
-test("constraints take precedence over spreading", async () => {
+it("constraints take precedence over spreading", async () => {
   const agents = ["a", "b", "b"].map((zone) => ({ zone, capacity: 5 }));
   expect(await placed(service(7, { constraints: [["hostname", "UNIQUE"]] }), agents)).toEqual([1, 1, 1]);
   expect(await placed(service(3, { constraints: [["@zone", "UNIQUE"]] }), agents)).toEqual([1, 1, 0]);
@@ -135,7 +135,7 @@ test("constraints take precedence over spreading", async () => {
   expect(await placed(service(4, { constraints: [["zone", "GROUP_BY", "2"]] }), agents)).toEqual([2, 1, 1]);
 });
 
-test("while waiting for an agent, all candidate offers are declined only briefly", async () => {
+it("while waiting for an agent, all candidate offers are declined only briefly", async () => {
   const offers = largeCluster(3);
   await offers.round([0, 1, 2]);
   offers.enqueue(service(3));

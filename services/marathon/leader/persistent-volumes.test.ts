@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 import type { SimulatedTask } from "../test/simulated-mesos";
 
@@ -32,7 +32,7 @@ async function forgetEverything(): Promise<void> {
   await marathon.settle();
 }
 
-test.each([
+it.each([
   ["deleting the app", "/v2/apps/shop/db"],
   ["deleting its group", "/v2/groups/shop"],
   ["wiping its task", "/v2/apps/shop/db/tasks?wipe=true"],
@@ -49,7 +49,7 @@ test.each([
   expect([...marathon.zookeeper.nodes.keys()].filter((node) => node.includes(instanceId))).toEqual([]);
 });
 
-test("deleting an app that is scaled to zero destroys its idle volume", async () => {
+it("deleting an app that is scaled to zero destroys its idle volume", async () => {
   await marathon.ok("PUT", "/v2/apps/shop/db", { instances: 0 });
   await marathon.settle();
   expect(await listed()).toMatchObject([{ instanceId, status: "idle" }]);
@@ -58,7 +58,7 @@ test("deleting an app that is scaled to zero destroys its idle volume", async ()
   expect([marathon.mesos.volumeIds, await listed()]).toEqual([[], []]);
 });
 
-test("an unknown volume is kept and reported once when its app is deployed again", async () => {
+it("an unknown volume is kept and reported once when its app is deployed again", async () => {
   await forgetEverything();
   const warn = vi.spyOn(marathon.log, "warn");
   await marathon.ok("POST", "/v2/apps", app);
@@ -70,7 +70,7 @@ test("an unknown volume is kept and reported once when its app is deployed again
   expect((await listed()).map(({ status }: { status: string }) => status).sort()).toEqual(["in-use", "unknown"]);
 });
 
-test("an unknown volume is listed and can be released, although no app has its role", async () => {
+it("an unknown volume is listed and can be released, although no app has its role", async () => {
   await forgetEverything();
   const { agentId } = task;
   expect(await listed()).toMatchObject([
@@ -81,7 +81,7 @@ test("an unknown volume is listed and can be released, although no app has its r
   expect([marathon.mesos.volumeIds, await listed(), (await release()).status]).toEqual([[], [], 404]);
 });
 
-test("a group update that leaves the app out keeps the volume", async () => {
+it("a group update that leaves the app out keeps the volume", async () => {
   await marathon.ok("PUT", "/v2/groups/shop", { apps: [{ id: "web", cmd: "serve", role: "shop" }] });
   await marathon.settle();
   await marathon.ok("POST", "/v2/apps/shop/web/restart");
@@ -89,7 +89,7 @@ test("a group update that leaves the app out keeps the volume", async () => {
   expect(marathon.mesos.volumeIds).toEqual([volume]);
 });
 
-test("a deletion that was rolled back does not count as a request later", async () => {
+it("a deletion that was rolled back does not count as a request later", async () => {
   const { deploymentId } = await marathon.ok("DELETE", "/v2/apps/shop/db");
   await marathon.advance(1);
   await marathon.ok("DELETE", `/v2/deployments/${deploymentId}`);
@@ -99,7 +99,7 @@ test("a deletion that was rolled back does not count as a request later", async 
   expect(await listed()).toMatchObject([{ persistenceIds: [volume], status: "unknown" }]);
 });
 
-test("a task finds its volume again after its app has changed its role", async () => {
+it("a task finds its volume again after its app has changed its role", async () => {
   await marathon.ok("PUT", "/v2/groups/shop", { apps: [{ ...app, role: "default" }] });
   await marathon.settle();
   await marathon.failOver();
@@ -108,13 +108,13 @@ test("a task finds its volume again after its app has changed its role", async (
   expect(await listed()).toMatchObject([{ persistenceIds: [volume], role: "shop", status: "in-use" }]);
 });
 
-test("a volume that its app uses cannot be released", async () => {
+it("a volume that its app uses cannot be released", async () => {
   expect(await release()).toMatchObject({ status: 409, body: { message: expect.stringContaining("wipe=true") } });
   await marathon.settle();
   expect(await listed()).toMatchObject([{ persistenceIds: [volume], status: "in-use" }]);
 });
 
-test("the empty volume of a first launch that Mesos rejects is destroyed", async () => {
+it("the empty volume of a first launch that Mesos rejects is destroyed", async () => {
   marathon.mesos.onLaunch = (launched) => queueMicrotask(() => marathon.mesos.update(launched, "TASK_ERROR"));
   await marathon.ok("POST", "/v2/apps", { ...app, id: "/shop/broken", backoffSeconds: 100 });
   await marathon.advance(5);

@@ -1,6 +1,6 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { TaskState } from "@drover/lib/mesos/types";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { reservedAfter } from "./reservations";
 
 const volumes = [{ containerPath: "data", persistenceId: "a#data#1", uuid: "1" }];
@@ -10,7 +10,7 @@ const zero = new Date(0).toISOString();
 const resident = (launch: number, more: Partial<Instance> = {}) =>
   ({ id: "a.instance-1", taskId: `a.instance-1._app.${launch}`, volumes, isConfirmed: true, ...more }) as Instance;
 
-test.each<[string, Instance, TaskState, boolean]>([
+it.each<[string, Instance, TaskState, boolean]>([
   ["a task that fails", resident(1, { startedAt: zero }), "TASK_FAILED", true],
   ["a first launch that is rejected", resident(1), "TASK_ERROR", false],
   ["a first launch that is lost", resident(1), "TASK_GONE", false],

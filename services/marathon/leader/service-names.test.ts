@@ -1,5 +1,5 @@
 import { virtualAddress } from "@drover/lib/routing/virtual-addresses";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../test/simulated-mesos"));
@@ -23,7 +23,7 @@ async function rejection(app: object): Promise<string> {
   return JSON.stringify(body);
 }
 
-test("lists the names of apps and pods as soon as they are defined", async () => {
+it("lists the names of apps and pods as soon as they are defined", async () => {
   await marathon.ok("POST", "/v2/apps", named("/shop/db", "db"));
   const endpoints = [{ name: "api", containerPort: 80, hostPort: 0, labels: { VIP_0: "/api:80" } }];
   const container = { name: "api", resources: { cpus: 1, mem: 64 }, exec: { command: { shell: "serve" } }, endpoints };
@@ -34,19 +34,19 @@ test("lists the names of apps and pods as soon as they are defined", async () =>
   });
 });
 
-test("rejects another app's name, but lets one update move it", async () => {
+it("rejects another app's name, but lets one update move it", async () => {
   await marathon.ok("POST", "/v2/apps", named("/shop/db", "db"));
   expect(await rejection(named("/shop/a", "db"))).toContain("db.shop.vip.mesos already belongs to /shop/db");
   await marathon.ok("PUT", "/v2/apps?force=true", [named("/shop/a", "db"), named("/shop/db", "old")]);
   expect(await names()).toMatchObject({ "db.shop.vip.mesos": { workloads: ["/shop/a"] } });
 });
 
-test("rejects an invalid name, and a name on the host's network", async () => {
+it("rejects an invalid name, and a name on the host's network", async () => {
   expect(await rejection(named("/a", "a b"))).toContain("'a b' is not a host name");
   expect(await rejection(named("/a", "a", { networks: [{ mode: "host" }] }))).toContain("needs a container network");
 });
 
-test("accepts invalid and repeated VIP labels, as earlier releases did", async () => {
+it("accepts invalid and repeated VIP labels, as earlier releases did", async () => {
   const portDefinitions = [{ port: 0, labels: { VIP_0: "/db:80", VIP_1: "nonsense" } }];
   for (const id of ["/a", "/b"]) await marathon.ok("POST", "/v2/apps", { id, cmd: "serve", portDefinitions });
   expect(await names()).toMatchObject({ "db.marathon.l4lb.thisdcos.directory": { workloads: ["/a", "/b"] } });

@@ -1,12 +1,12 @@
 import type { Instance } from "@drover/lib/marathon/model/instance";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { isDueForExpunge, isInactive, overdue } from "./timeouts";
 
 const zero = new Date(0).toISOString();
 const instance = (more: Partial<Instance>) =>
   ({ stagedAt: zero, goal: "run", state: "TASK_STAGING", ...more }) as Instance;
 
-test.each<[Partial<Instance>, number, string | undefined]>([
+it.each<[Partial<Instance>, number, string | undefined]>([
   [{ isConfirmed: false }, 99, undefined],
   [{ isConfirmed: false }, 100, "lost"],
   [{ isConfirmed: true }, 199, undefined],
@@ -17,7 +17,7 @@ test.each<[Partial<Instance>, number, string | undefined]>([
   expect(overdue(instance(more), { launchMs: 200, confirmMs: 100 }, nowMs)).toBe(verdict);
 });
 
-test("an unreachable task is replaced and then expunged, following its unreachableStrategy", () => {
+it("an unreachable task is replaced and then expunged, following its unreachableStrategy", () => {
   const unreachable = instance({ unreachableSince: zero });
   const strategy = { inactiveAfterSeconds: 5, expungeAfterSeconds: 9 };
   const at = (seconds: number) => [

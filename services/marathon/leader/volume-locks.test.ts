@@ -1,6 +1,6 @@
 import { verdictOf } from "@drover/lib/verdict/verdict";
 import fc from "fast-check";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { probeTcp } from "../health/probe";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 import type { SimulatedTask } from "../test/simulated-mesos";
@@ -103,13 +103,13 @@ async function expectHandover(first: SimulatedTask): Promise<void> {
 describe.each(Object.entries(declarations))("with %s, the successor waits for the old task to exit", (_, container) => {
   const app = { id: "/db", container };
 
-  test.each(Object.entries(operations))("after %s", async (_, operate) => {
+  it.each(Object.entries(operations))("after %s", async (_, operate) => {
     const first = await start(app);
     await operate(app, first);
     await expectHandover(first);
   });
 
-  test("after another app takes the volume over, across a leader failover", async () => {
+  it("after another app takes the volume over, across a leader failover", async () => {
     const first = await start(app);
     await marathon.ok("DELETE", "/v2/apps/db");
     await marathon.ok("POST", "/v2/apps", { id: "/renamed", container: external("Vol-A") });
@@ -119,7 +119,7 @@ describe.each(Object.entries(declarations))("with %s, the successor waits for th
   });
 });
 
-test("the successor of a task that failed Marathon's health check waits for it to exit", async () => {
+it("the successor of a task that failed Marathon's health check waits for it to exit", async () => {
   const check = { protocol: "TCP", gracePeriodSeconds: 0, intervalSeconds: 2, timeoutSeconds: 1 };
   const app = { id: "/db", container: external("vol-a"), portDefinitions: [{ port: 0 }], healthChecks: [check] };
   const first = await start(app);
@@ -129,7 +129,7 @@ test("the successor of a task that failed Marathon's health check waits for it t
   await expectHandover(first);
 });
 
-test.each([
+it.each([
   [0, 0],
   [0, 1],
   [0.5, 0],
@@ -142,7 +142,7 @@ test.each([
   await expectHandover(first);
 });
 
-test("a second app with the same volume waits, and the queue names the volume and its holder", async () => {
+it("a second app with the same volume waits, and the queue names the volume and its holder", async () => {
   const holder = await start({ id: "/db", container: byDriver("vol-a") });
   await marathon.ok("POST", "/v2/apps", { id: "/repair", container: byDriver("vol-a") });
   await marathon.advance(5);
@@ -154,7 +154,7 @@ test("a second app with the same volume waits, and the queue names the volume an
   await expectHandover(holder);
 });
 
-test("only one of two apps that are created together gets the volume", async () => {
+it("only one of two apps that are created together gets the volume", async () => {
   await start({ id: "/other", container: noVolume });
   await marathon.ok(
     "PUT",
@@ -165,7 +165,7 @@ test("only one of two apps that are created together gets the volume", async () 
   expect(marathon.mesos.live.filter(volumeOf)).toHaveLength(1);
 });
 
-test.each<[string, object]>([
+it.each<[string, object]>([
   ["gives the volume up", { container: noVolume }],
   ["takes the other app's volume", { container: byDriver("vol-b") }],
   ["is scaled to zero", { instances: 0 }],
@@ -180,7 +180,7 @@ test.each<[string, object]>([
   expect(overlaps).toEqual([]);
 });
 
-test.each([0, 600])("a task on a dead slave is replaced (expungeAfterSeconds: %d)", async (expungeAfterSeconds) => {
+it.each([0, 600])("a task on a dead slave is replaced (expungeAfterSeconds: %d)", async (expungeAfterSeconds) => {
   const unreachableStrategy = { inactiveAfterSeconds: 0, expungeAfterSeconds };
   const first = await start({ id: "/db", container: external("vol-a"), unreachableStrategy });
   marathon.mesos.agents.delete(first.agentId);
@@ -189,7 +189,7 @@ test.each([0, 600])("a task on a dead slave is replaced (expungeAfterSeconds: %d
   expect(marathon.mesos.live.map(({ agentId }) => agentId)).toEqual([...marathon.mesos.agents]);
 });
 
-test("a forgotten task that returns holds the volume until it has exited", async () => {
+it("a forgotten task that returns holds the volume until it has exited", async () => {
   const first = await start({ id: "/db", container: external("vol-a") });
   marathon.mesos.agents.clear();
   marathon.mesos.update(first, "TASK_UNREACHABLE");
@@ -199,7 +199,7 @@ test("a forgotten task that returns holds the volume until it has exited", async
   await expectHandover(first);
 });
 
-test("a task that is killed while its launch is being stored is not launched", async () => {
+it("a task that is killed while its launch is being stored is not launched", async () => {
   await start({ id: "/db", container: external("vol-a"), instances: 0 });
   const { store } = marathon.leader;
   const save = store.saveInstance.bind(store);
@@ -212,7 +212,7 @@ test("a task that is killed while its launch is being stored is not launched", a
   expect([marathon.mesos.tasks.length, overlaps]).toEqual([1, []]);
 });
 
-test.each<[string, object, number]>([
+it.each<[string, object, number]>([
   ["a volume of another driver", parameters({ "volume-driver": "local", volume: "cache:/data" }), 1],
   ["a shared external volume of another driver", external("cache", "nfs", true), 1],
   ["a named volume without a driver and several instances", parameters({ volume: "cache:/data" }), 2],
@@ -223,18 +223,18 @@ test.each<[string, object, number]>([
   expect(marathon.mesos.inState("TASK_STAGING").length).toBeGreaterThan(0);
 });
 
-test("two apps can share a local named volume", async () => {
+it("two apps can share a local named volume", async () => {
   await start(...["/a", "/b"].map((id) => ({ id, container: parameters({ volume: "sockets:/run" }) })));
   expect(marathon.mesos.live).toHaveLength(2);
 });
 
-test("scaling an app with a block volume above one instance is rejected", async () => {
+it("scaling an app with a block volume above one instance is rejected", async () => {
   await start({ id: "/db", container: byDriver("vol-a") });
   const { status, body } = await marathon.call("PUT", "/v2/apps/db", { instances: 2 });
   expect([status, body.details]).toEqual([422, [{ path: "/instances", errors: [expect.stringContaining("vol-a")] }]]);
 });
 
-test("a stored app with a block volume and two instances can still be redeployed", async () => {
+it("a stored app with a block volume and two instances can still be redeployed", async () => {
   const first = await start({ id: "/db", container: byDriver("vol-a") });
   for (const node of marathon.zookeeper.nodes.values())
     node.data = Buffer.from(node.data.toString().replace('"instances":1', '"instances":2'));
@@ -243,7 +243,7 @@ test("a stored app with a block volume and two instances can still be redeployed
   await expectHandover(first);
 });
 
-test("random sequences of operations never start two tasks on one volume, and always finish", async () => {
+it("random sequences of operations never start two tasks on one volume, and always finish", async () => {
   const step = fc.record({
     name: fc.constantFrom(...Object.keys(operations)),
     seconds: fc.integer({ min: 0, max: 3 }),

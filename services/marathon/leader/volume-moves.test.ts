@@ -1,5 +1,5 @@
 import type { InstanceVolumes, VolumeMove } from "@drover/lib/marathon/types";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 import type { SimulatedTask } from "../test/simulated-mesos";
 
@@ -40,7 +40,7 @@ async function stopped(): Promise<VolumeMove> {
   return renew(move);
 }
 
-test("a move reserves its target while the task runs, and holds the task once it is stopped", async () => {
+it("a move reserves its target while the task runs, and holds the task once it is stopped", async () => {
   const move = await begin();
   await marathon.advance(2);
   expect(await renew(move)).toMatchObject({ state: "reserved", target: { host: other, role: "shop" } });
@@ -53,7 +53,7 @@ test("a move reserves its target while the task runs, and holds the task once it
   expect(await places()).toEqual([`idle on ${source.host}`, `moving on ${other}`]);
 });
 
-test("the source is destroyed only after the task runs on the target", async () => {
+it("the source is destroyed only after the task runs on the target", async () => {
   const move = await stopped();
   marathon.mesos.agents.delete(other);
   expect([(await commit(move)).status, (await commit(move)).status]).toEqual([200, 200]);
@@ -66,7 +66,7 @@ test("the source is destroyed only after the task runs on the target", async () 
   expect(marathon.mesos.volumeIds).toEqual(move.target?.volumes.map(({ persistenceId }) => persistenceId));
 });
 
-test("the volume of a suspended app moves without a task", async () => {
+it("the volume of a suspended app moves without a task", async () => {
   await marathon.ok("PUT", "/v2/apps/shop/db", { instances: 0 });
   await marathon.settle();
   await commit(await stopped());
@@ -74,7 +74,7 @@ test("the volume of a suspended app moves without a task", async () => {
   expect([hosts(), await places()]).toEqual([[], [`idle on ${other}`]]);
 });
 
-test("a moved volume is kept when Mesos rejects the first launch on it", async () => {
+it("a moved volume is kept when Mesos rejects the first launch on it", async () => {
   const move = await stopped();
   marathon.mesos.onLaunch = (launched) => queueMicrotask(() => marathon.mesos.update(launched, "TASK_ERROR"));
   await commit(move);
@@ -82,7 +82,7 @@ test("a moved volume is kept when Mesos rejects the first launch on it", async (
   expect(await places()).toEqual([`idle on ${other}`, `moved on ${source.host}`]);
 });
 
-test.each([
+it.each([
   ["its client stops renewing it", () => marathon.advance(65)],
   ["it is cancelled", ({ id }: VolumeMove) => marathon.ok("DELETE", `/v2/volume-moves/${id}`)],
 ])("the task returns to the source when %s, and the move cannot be committed", async (_, end) => {
@@ -93,7 +93,7 @@ test.each([
   expect([hosts(), marathon.mesos.volumeIds]).toEqual([[source.host], source.persistenceIds]);
 });
 
-test("a second move replaces the first, and gets a target of its own", async () => {
+it("a second move replaces the first, and gets a target of its own", async () => {
   const [first, second] = [await stopped(), await stopped()];
   expect(second.target?.volumes).not.toEqual(first.target?.volumes);
   expect([(await commit(first)).status, (await commit(second)).status]).toEqual([404, 200]);
@@ -101,7 +101,7 @@ test("a second move replaces the first, and gets a target of its own", async () 
   expect(await places()).toEqual([`in-use on ${other}`]);
 });
 
-test("a move is not committed before its task has stopped, for another task, or without its target", async () => {
+it("a move is not committed before its task has stopped, for another task, or without its target", async () => {
   const running = await begin();
   await marathon.advance(2);
   expect((await commit(running)).status).toBe(409);
@@ -111,7 +111,7 @@ test("a move is not committed before its task has stopped, for another task, or 
   expect((await commit(move)).status).toBe(409);
 });
 
-test("a leader that fails in the middle of a commit leaves one instance", async () => {
+it("a leader that fails in the middle of a commit leaves one instance", async () => {
   const move = await stopped();
   const { nodes } = marathon.zookeeper;
   const old = [...nodes].filter(([path]) => path.includes(source.instanceId));
@@ -123,7 +123,7 @@ test("a leader that fails in the middle of a commit leaves one instance", async 
   expect([hosts(), await places()]).toEqual([[other], [`in-use on ${other}`]]);
 });
 
-test("a move respects the app's constraints, and says why it has no target", async () => {
+it("a move respects the app's constraints, and says why it has no target", async () => {
   await marathon.ok("PUT", "/v2/apps/shop/db", { constraints: [["hostname", "UNIQUE"]] });
   await marathon.settle();
   await marathon.ok("PUT", "/v2/apps/shop/db", { instances: 2 });
@@ -135,7 +135,7 @@ test("a move respects the app's constraints, and says why it has no target", asy
   expect(hosts()).toHaveLength(2);
 });
 
-test("an idle volume of the same app does not take the place of a moving one", async () => {
+it("an idle volume of the same app does not take the place of a moving one", async () => {
   await marathon.ok("PUT", "/v2/apps/shop/db", { instances: 2 });
   await marathon.settle();
   await marathon.ok("PUT", "/v2/apps/shop/db", { instances: 1 });
@@ -147,7 +147,7 @@ test("an idle volume of the same app does not take the place of a moving one", a
   expect((await listed()).filter(({ status }) => status === "in-use")).toMatchObject([{ instanceId: move.id }]);
 });
 
-test.each([false, true])("deleting the app destroys both copies (committed: %s)", async (isCommitted) => {
+it.each([false, true])("deleting the app destroys both copies (committed: %s)", async (isCommitted) => {
   const move = await stopped();
   marathon.mesos.agents.clear();
   if (isCommitted) await commit(move);
@@ -158,19 +158,19 @@ test.each([false, true])("deleting the app destroys both copies (committed: %s)"
   expect(marathon.mesos.volumeIds).toEqual([]);
 });
 
-test("the target of a running move cannot be released", async () => {
+it("the target of a running move cannot be released", async () => {
   const { id } = await stopped();
   expect((await marathon.call("DELETE", `/v2/persistent-volumes/${id}`)).status).toBe(409);
 });
 
-test.each([
+it.each([
   [404, { instanceId: "none", hosts: [] }],
   [422, { hosts: "agent-1" }],
 ])("a request for a move is rejected with %d", async (status, body) => {
   expect((await marathon.call("POST", "/v2/volume-moves", body)).status).toBe(status);
 });
 
-test("an unreachable task restarts when a new agent on its slave offers its volume", async () => {
+it("an unreachable task restarts when a new agent on its slave offers its volume", async () => {
   marathon.mesos.update(task, "TASK_UNREACHABLE");
   marathon.mesos.agents.delete(source.host);
   await marathon.advance(5);
@@ -180,7 +180,7 @@ test("an unreachable task restarts when a new agent on its slave offers its volu
   expect([hosts(), marathon.mesos.volumeIds]).toEqual([["agent-3"], source.persistenceIds]);
 });
 
-test("a released volume is destroyed when its agent returns much later", async () => {
+it("a released volume is destroyed when its agent returns much later", async () => {
   marathon.mesos.agents.clear();
   await marathon.ok("DELETE", "/v2/apps/shop/db");
   await marathon.settle();

@@ -5,7 +5,7 @@ import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, it } from "vitest";
 
 const agent = (host: string, rack?: string): AgentProperties => ({
   host,
@@ -18,7 +18,7 @@ const agent = (host: string, rack?: string): AgentProperties => ({
 
 describe("constraints", () => {
   const [a, b, c] = [agent("a", "r1"), agent("b", "r1"), agent("c", "r2")];
-  test.each<[Parameters<typeof satisfiesConstraint>[0], AgentProperties, AgentProperties[], boolean]>([
+  it.each<[Parameters<typeof satisfiesConstraint>[0], AgentProperties, AgentProperties[], boolean]>([
     [["hostname", "UNIQUE"], a, [b], true],
     [["hostname", "UNIQUE"], a, [a], false],
     [["rack", "CLUSTER"], b, [a], true],
@@ -58,7 +58,7 @@ const countPorts = (resources: Resource[]) =>
   resources.flatMap((each) => each.ranges?.range ?? []).reduce((sum, { begin, end }) => sum + end - begin + 1, 0);
 
 describe("resources", () => {
-  test("taken and remaining resources add up to the offer", () => {
+  it("taken and remaining resources add up to the offer", () => {
     const amounts = fc.array(fc.integer({ min: 1, max: 4000 }), { minLength: 1, maxLength: 4 });
     fc.assert(
       fc.property(amounts, fc.integer({ min: 1, max: 8000 }), (thousandths, wanted) => {
@@ -72,7 +72,7 @@ describe("resources", () => {
     );
   });
 
-  test("taken ports are distinct, include the fixed ones, and are removed from the offer", () => {
+  it("taken ports are distinct, include the fixed ones, and are removed from the offer", () => {
     const wanted = fc.array(fc.constantFrom(0, 0, 31001, 31003), { maxLength: 6 });
     fc.assert(
       fc.property(wanted, fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (list, random) => {
@@ -107,7 +107,7 @@ describe("offers", () => {
   const whole = [scalar("cpus", 2), scalar("mem", 256), scalar("disk", 100), ports(31000, 31001)];
   const match = (body: object, resources = whole) => matchOffer(appOf(body), offer(resources), resources, [], rules);
 
-  test("supply the resources that the app needs", () => {
+  it("supply the resources that the app needs", () => {
     expect(match({ portDefinitions: [{ port: 0 }] })).toMatchObject({
       hostPorts: [31000],
       resources: [
@@ -118,7 +118,7 @@ describe("offers", () => {
     });
   });
 
-  test.each([
+  it.each([
     [{ cpus: 3 }, "InsufficientCpus"],
     [{ mem: 300 }, "InsufficientMemory"],
     [{ disk: 101 }, "InsufficientDisk"],
@@ -126,7 +126,7 @@ describe("offers", () => {
     [{ constraints: [["rack", "IS", "r"]] }, "UnfulfilledConstraint"],
   ])("%j: %s", (body, reason) => expect(match(body)).toBe(reason));
 
-  test("are rejected if their resources are reserved for another role, revocable or special disks", () => {
+  it("are rejected if their resources are reserved for another role, revocable or special disks", () => {
     const reserved = whole.map((each) => ({ ...each, role: "db" }));
     expect(match({}, reserved)).toBe("UnfulfilledRole");
     expect(
@@ -143,7 +143,7 @@ describe("offers", () => {
     ).toBe("InsufficientDisk");
   });
 
-  test("supply no port for a mapping without a host port", () => {
+  it("supply no port for a mapping without a host port", () => {
     const app = {
       container: {
         type: "DOCKER",

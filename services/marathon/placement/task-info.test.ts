@@ -1,6 +1,6 @@
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import type { CommandInfo } from "@drover/lib/mesos/types";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { taskInfo } from "./task-info";
 
 const settings = { mesosBridgeName: "mesos-bridge" };
@@ -27,7 +27,7 @@ const demoNginx = {
   healthChecks: [{ path: "/", gracePeriodSeconds: 5, intervalSeconds: 20, maxConsecutiveFailures: 3 }],
 };
 
-test("a Docker app in bridge mode maps a host port", () => {
+it("a Docker app in bridge mode maps a host port", () => {
   const info = infoOf(demoNginx, [31005]);
   expect(info).toMatchObject({
     name: "demo-nginx",
@@ -75,7 +75,7 @@ test("a Docker app in bridge mode maps a host port", () => {
   });
 });
 
-test("a command in host mode gets its ports, and the app's variables take precedence", () => {
+it("a command in host mode gets its ports, and the app's variables take precedence", () => {
   const info = infoOf(
     {
       id: "/prod/web",
@@ -115,7 +115,7 @@ test("a command in host mode gets its ports, and the app's variables take preced
   });
 });
 
-test("an app in a container network is discovered by its container port", () => {
+it("an app in a container network is discovered by its container port", () => {
   const info = infoOf(
     {
       args: ["--serve"],
@@ -135,7 +135,7 @@ test("an app in a container network is discovered by its container port", () => 
   });
 });
 
-test("host volumes and external volumes are passed to Mesos", () => {
+it("host volumes and external volumes are passed to Mesos", () => {
   const info = infoOf(
     {
       container: {
@@ -163,13 +163,13 @@ test("host volumes and external volumes are passed to Mesos", () => {
   ]);
 });
 
-test("a Compose service gets no HOST, PORT or PORTS unless it sets them", () => {
+it("a Compose service gets no HOST, PORT or PORTS unless it sets them", () => {
   const service = { ...demoNginx, labels: { DROVER_COMPOSE_SERVICE: "web" }, env: { HOST: "0.0.0.0" } };
   const { HOST, PORT, PORTS, PORT0 } = environment(infoOf(service, [31005]).command);
   expect([HOST, PORT, PORTS, PORT0]).toEqual(["0.0.0.0", undefined, undefined, "31005"]);
 });
 
-test.each([
+it.each([
   ['["/check", "$a b"]', { shell: false, value: "/check", arguments: ["/check", "$a b"] }],
   ['[ -e "/ready" ]', { shell: true, value: '[ -e "/ready" ]' }],
   ["[ 1 ]", { shell: true, value: "[ 1 ]" }],

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SimulatedMarathon } from "../test/simulated-marathon";
 
 vi.mock("@drover/lib/mesos/scheduler", () => import("../test/simulated-mesos"));
@@ -32,7 +32,7 @@ function loseVersion(id: string, version: string): void {
   expect(nodes.delete([...nodes.keys()].find((path) => path.endsWith(`%2F${id}/${version}`)) ?? "")).toBe(true);
 }
 
-test("history stays bounded while a deployment is stuck, and the next leader can roll it back", async () => {
+it("history stays bounded while a deployment is stuck, and the next leader can roll it back", async () => {
   const [before, [task]] = [await appOf("stuck"), marathon.mesos.live];
   const { deploymentId } = await marathon.ok("PUT", "/v2/apps", [
     { id: "/stuck", constraints: unplaceable },
@@ -48,13 +48,13 @@ test("history stays bounded while a deployment is stuck, and the next leader can
   expect(marathon.leader.store.history).toHaveLength(3);
 });
 
-test("history stays bounded under forced deployments that never finish, and keeps the running task's version", async () => {
+it("history stays bounded under forced deployments that never finish, and keeps the running task's version", async () => {
   const { version } = await appOf("stuck");
   expect(await update("stuck", { constraints: unplaceable })).toBe(await update("stuck"));
   expect(await marathon.ok("GET", `/v2/apps/stuck/versions/${version}`)).toMatchObject({ cmd: "first" });
 });
 
-test("a group version is not offered once the changes after it are dropped", async () => {
+it("a group version is not offered once the changes after it are dropped", async () => {
   const { version } = await marathon.ok("PUT", "/v2/apps/stuck", { constraints: unplaceable });
   await update("busy");
   await marathon.failOver();
@@ -63,7 +63,7 @@ test("a group version is not offered once the changes after it are dropped", asy
   expect((await marathon.call("PUT", "/v2/groups?force=true", { version })).status).toBe(422);
 });
 
-test.each(["running", "finished"])(
+it.each(["running", "finished"])(
   "an app whose %s deployment names a missing version keeps its newest one",
   async (state) => {
     const before = await appOf("stuck");
@@ -79,7 +79,7 @@ test.each(["running", "finished"])(
   },
 );
 
-test("rolling back to a missing version does not remove the app", async () => {
+it("rolling back to a missing version does not remove the app", async () => {
   const { version } = await marathon.ok("PUT", "/v2/apps/stuck", { cmd: "second" });
   await marathon.settle();
   const { deploymentId } = await marathon.ok("PUT", "/v2/apps/stuck", { constraints: unplaceable });
@@ -91,14 +91,14 @@ test("rolling back to a missing version does not remove the app", async () => {
   expect(await appOf("stuck")).toMatchObject({ cmd: "first" });
 });
 
-test("data without a format version loads, and gets one", async () => {
+it("data without a format version loads, and gets one", async () => {
   await marathon.zookeeper.set("/state", Buffer.alloc(0));
   await marathon.failOver();
   expect(await appOf("stuck")).toMatchObject({ cmd: "first" });
   expect(String((await marathon.zookeeper.get("/state")).data)).toBe('{"formatVersion":1}');
 });
 
-test.each([
+it.each([
   ['{"formatVersion":2}', "format version 2"],
   ["something else", "an unreadable format version"],
 ])("data marked %s is rejected by name and left unchanged", async (marker, found) => {

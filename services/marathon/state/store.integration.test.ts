@@ -5,7 +5,7 @@ import { appOf } from "@drover/lib/marathon/test/sample-app";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
 import type { ZookeeperClient } from "@drover/lib/zookeeper/client";
 import { claimFormat } from "@drover/lib/zookeeper/format-version";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { changesBetween } from "../deployments/plan";
 import { Store, type StoredDeployment } from "./store";
 
@@ -33,7 +33,7 @@ async function begin(store: Store, root: Root, name: string, number: number): Pr
   return [deployment, after];
 }
 
-test("a running deployment survives history pruning and a leader failover", async () => {
+it("a running deployment survives history pruning and a leader failover", async () => {
   const store = open("/long");
   const { root: empty } = await store.load(rootGroup);
   let [long, root] = await begin(store, empty, "long", 1);
@@ -48,7 +48,7 @@ test("a running deployment survives history pruning and a leader failover", asyn
   expect(next.history.map(({ version }) => version)).toEqual(["2024-01-01T00:00:03.000Z", "2024-01-01T00:00:04.000Z"]);
 });
 
-test("a deployment without its history record is reported as lost", async () => {
+it("a deployment without its history record is reported as lost", async () => {
   const store = open("/lost");
   const { root } = await store.load(rootGroup);
   const [{ version }] = await begin(store, root, "lost", 1);
@@ -56,7 +56,7 @@ test("a deployment without its history record is reported as lost", async () => 
   expect(await open("/lost").load(rootGroup)).toMatchObject({ deployments: [], lostDeployments: ["lost"] });
 });
 
-test("nothing is written if one definition in a change is too large", async () => {
+it("nothing is written if one definition in a change is too large", async () => {
   const store = open("/large");
   const { root } = await store.load(rootGroup);
   const label = randomBytes(1_500_000).toString("base64");
@@ -69,7 +69,7 @@ test("nothing is written if one definition in a change is too large", async () =
   expect(store.history).toEqual([]);
 });
 
-test("values are compressed above the threshold, and read either way", () => {
+it("values are compressed above the threshold, and read either way", () => {
   const value = { text: "x".repeat(100) };
   const [plain, packed] = [111, 110].map((compressAboveBytes) => encode(value, { ...limits, compressAboveBytes }));
   const sizes = [plain, packed].map((data) => data?.length ?? 0);
@@ -78,7 +78,7 @@ test("values are compressed above the threshold, and read either way", () => {
   expect([plain, packed].map((data) => data && decode(data))).toEqual([value, value]);
 });
 
-test("a newer data format is rejected by name, and nothing is written", async () => {
+it("a newer data format is rejected by name, and nothing is written", async () => {
   await claimFormat(client, "/newer", { service: "Marathon", version: 2 });
   await expect(open("/newer").load(rootGroup)).rejects.toThrow(/Marathon's data .* format version 2, .* up to 1\./);
   expect([String((await client.get("/newer")).data), await client.children("/newer")]).toEqual([

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 /** The uid of Debian's user `nobody`. */
@@ -44,7 +44,7 @@ afterAll(async () => {
   rmSync(files, { recursive: true });
 });
 
-test("a command runs in its sandbox and reports its exit status", async () => {
+it("a command runs in its sandbox and reports its exit status", async () => {
   const environment = { variables: [{ name: "GREETING", value: "a b" }] };
   await executors.launch("good", {
     command: { value: 'pwd; echo "$MESOS_SANDBOX $GREETING"; echo oops >&2', environment },
@@ -60,7 +60,7 @@ test("a command runs in its sandbox and reports its exit status", async () => {
   expect(executors.read("good", "stderr")).toBe("oops\n");
 });
 
-test("a kill terminates all of a command's processes, with SIGKILL if necessary", async () => {
+it("a kill terminates all of a command's processes, with SIGKILL if necessary", async () => {
   const marker = `100${process.pid}`;
   const command = { value: `trap '' TERM; sleep ${marker} & echo up; while :; do sleep 0.1; done` };
   await executors.launch("ignores-term", { command });
@@ -73,7 +73,7 @@ test("a kill terminates all of a command's processes, with SIGKILL if necessary"
   await waitFor("its processes to exit", isGone);
 });
 
-test("a killed command is TASK_KILLED even when it exits 0", async () => {
+it("a killed command is TASK_KILLED even when it exits 0", async () => {
   await executors.launch("graceful", { command: { value: "trap 'exit 0' TERM; echo up; sleep 1000 & wait" } });
   await executors.reached("graceful", "TASK_RUNNING");
   await waitFor("its trap", () => executors.read("graceful", "stdout") === "up\n");
@@ -81,7 +81,7 @@ test("a killed command is TASK_KILLED even when it exits 0", async () => {
   expect(await executors.reached("graceful", "TASK_KILLED")).toMatchObject({ message: "Command exited with status 0" });
 });
 
-test("programs under a shell get the grace period, and SIGKILL after it", async () => {
+it("programs under a shell get the grace period, and SIGKILL after it", async () => {
   const underShell = (onTerm: string) => ({
     command: { value: `sh -c 'trap "${onTerm}" TERM; echo up >&2; while :; do sleep 0.1; done' | cat` },
   });
@@ -99,7 +99,7 @@ test("programs under a shell get the grace period, and SIGKILL after it", async 
   await executors.reached("ignoring", "TASK_KILLED");
 });
 
-test("fetched files belong to the command's user", async () => {
+it("fetched files belong to the command's user", async () => {
   mkdirSync(join(files, "folder"));
   writeFileSync(join(files, "folder/inner"), "inner");
   execFileSync("tar", ["-C", files, "-czf", join(files, "packed.tgz"), "folder"]);
@@ -121,7 +121,7 @@ test("fetched files belong to the command's user", async () => {
   }
 });
 
-test("the fetcher never writes outside the sandbox, and logs failures to stderr", async () => {
+it("the fetcher never writes outside the sandbox, and logs failures to stderr", async () => {
   const known = join(files, "known");
   writeFileSync(known, "known");
   const archives = `ln -s ${files} way; ln -s ${files}/stolen nowhere; tar -cf link.tar way nowhere
@@ -148,7 +148,7 @@ test("the fetcher never writes outside the sandbox, and logs failures to stderr"
   expect(statSync(known).uid).toBe(0);
 });
 
-test("commands survive an agent restart, and exits during the outage are reported", async () => {
+it("commands survive an agent restart, and exits during the outage are reported", async () => {
   await executors.launch("short", { command: { value: "until [ -e stop ]; do sleep 0.05; done" } });
   await executors.launch("long", { command: { value: "until [ -e stop ]; do sleep 0.05; done; exit 5" } });
   await executors.reached("short", "TASK_RUNNING");
@@ -161,7 +161,7 @@ test("commands survive an agent restart, and exits during the outage are reporte
   expect(await executors.reached("long", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 5" });
 });
 
-test("executors kill their tasks after the agent's recovery timeout", async () => {
+it("executors kill their tasks after the agent's recovery timeout", async () => {
   await executors.killAgent();
   executors.agent.start({ MESOS_RECOVERY_TIMEOUT: "1secs" });
   const marker = `200${process.pid}`;
@@ -174,6 +174,6 @@ test("executors kill their tasks after the agent's recovery timeout", async () =
   executors.agent.start();
 });
 
-test("a command that outlasts the connect timeout still reports its exit", async () => {
+it("a command that outlasts the connect timeout still reports its exit", async () => {
   expect(await undisturbed.reached("slow", "TASK_FAILED")).toMatchObject({ message: "Command exited with status 7" });
 });

@@ -8,7 +8,7 @@ import type { ContainerInfo, TaskInfo } from "@drover/lib/mesos/types";
 import { docker, testNetwork } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
 import type { ContainerInspectInfo } from "dockerode";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const IMAGE = "debian:bookworm-slim";
@@ -48,7 +48,7 @@ async function inspection(id: string): Promise<ContainerInspectInfo> {
   return JSON.parse(Buffer.from(data, "base64").toString())[0];
 }
 
-test("applies an app's options to its container", async () => {
+it("applies an app's options to its container", async () => {
   const volume = await docker("volume", "create", "--label", `drover.test=${NAME}`);
   const hostPort = executors.agent.taskPort;
   const source = { type: "DOCKER_VOLUME" as const, docker_volume: { driver: "local", name: volume } };
@@ -115,7 +115,7 @@ test("applies an app's options to its container", async () => {
   await docker("volume", "rm", volume);
 });
 
-test("a killed container gets its grace period and is TASK_KILLED even when it exits 0", async () => {
+it("a killed container gets its grace period and is TASK_KILLED even when it exits 0", async () => {
   await executors.launch("graceful", inDocker("trap 'sleep 1; exit 0' TERM; echo up; sleep 1000 & wait"));
   await executors.reached("graceful", "TASK_RUNNING");
   await waitFor("its trap", () => executors.read("graceful", "stdout") === "up\n");
@@ -125,14 +125,14 @@ test("a killed container gets its grace period and is TASK_KILLED even when it e
   });
 });
 
-test("an out-of-memory kill is reported with the limit, also for a child of the shell", async () => {
+it("an out-of-memory kill is reported with the limit, also for a child of the shell", async () => {
   const allocate = `perl -e 'push @a, "x" x 1e6 while 1'`;
   await executors.launch("greedy", inDocker(`${allocate}; exit $?`));
   const { message } = await executors.reached("greedy", "TASK_FAILED");
   expect(message).toMatch(/^Container exited with status 137: .*out of memory \(memory limit: 32 MB\)$/);
 });
 
-test("a container that ignores SIGTERM is killed after its grace period or its time limit", async () => {
+it("a container that ignores SIGTERM is killed after its grace period or its time limit", async () => {
   const ignoreTerm = "trap '' TERM; echo up; while :; do sleep 0.1; done";
   await executors.launch("ignores-term", inDocker(ignoreTerm));
   await executors.launch("late", inDocker(ignoreTerm, {}, {}, { max_completion_time: { nanoseconds: 1e9 } }));
@@ -147,7 +147,7 @@ test("a container that ignores SIGTERM is killed after its grace period or its t
   });
 });
 
-test("runs HTTP, TCP and command health checks, and general checks, in the task's network", async () => {
+it("runs HTTP, TCP and command health checks, and general checks, in the task's network", async () => {
   const health = (check: TaskInfo["health_check"]) => ({ health_check: { ...check, ...FAST_CHECKS } });
   const web = `perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 8080, Listen => 5, ReuseAddr => 1);
     while ($c = $s->accept) { $l = <$c>; while (<$c> =~ /\\S/) {}
@@ -183,7 +183,7 @@ test("runs HTTP, TCP and command health checks, and general checks, in the task'
   for (const id of ["http", "tcp", "command"]) await executors.kill(id, 0);
 });
 
-test("an HTTPS health check accepts any certificate, and an HTTP check of that port fails", async () => {
+it("an HTTPS health check accepts any certificate, and an HTTP check of that port fails", async () => {
   const files = ["key", "certificate"].map((name) => join(scratch, name));
   const [key = "", certificate = ""] = files;
   const request = [
@@ -228,7 +228,7 @@ test("an HTTPS health check accepts any certificate, and an HTTP check of that p
   }
 });
 
-test("an invalid task fails with the reason", async () => {
+it("an invalid task fails with the reason", async () => {
   await executors.launch("parameter", inDocker("true", { parameters: [{ key: "no-such-option", value: "x" }] }));
   await executors.launch(
     "port",
@@ -249,7 +249,7 @@ test("an invalid task fails with the reason", async () => {
     expect((await executors.reached(id, "TASK_FAILED")).message).toContain(reason);
 });
 
-test("rotates output at the size limit", async () => {
+it("rotates output at the size limit", async () => {
   const variables = [{ name: "CONTAINER_LOGGER_MAX_STDOUT_SIZE", value: "100KB" }];
   const command = { value: "seq 100000; echo last", environment: { variables } };
   await executors.launch("verbose", inDocker("", {}, {}, { command }));
@@ -260,7 +260,7 @@ test("rotates output at the size limit", async () => {
   expect(text.endsWith("\n99999\n100000\nlast\n")).toBe(true);
 });
 
-test("a task survives an agent restart without losing output or its terminal status", async () => {
+it("a task survives an agent restart without losing output or its terminal status", async () => {
   const script = "i=0; while [ ! -e $MESOS_SANDBOX/stop ]; do i=$((i+1)); echo $i; sleep 0.05; done";
   await executors.launch("counter", inDocker(script));
   await executors.launch("short", inDocker("while [ ! -e $MESOS_SANDBOX/stop ]; do sleep 0.05; done"));
@@ -278,7 +278,7 @@ test("a task survives an agent restart without losing output or its terminal sta
   expect(numbers).toEqual(numbers.map((_, index) => index + 1));
 });
 
-test("a secret named …_FILE is readable by any user in the container, and hidden from the host", async () => {
+it("a secret named …_FILE is readable by any user in the container, and hidden from the host", async () => {
   const secret = { type: "VALUE" as const, value: { data: btoa("correct\nhorse") } };
   const parameters = Object.entries({ user: "nobody", "read-only": "true" }).map(([key, value]) => ({ key, value }));
   const withSecret = (name: string) => {
@@ -299,7 +299,7 @@ test("a secret named …_FILE is readable by any user in the container, and hidd
   expect((await executors.reached("bad-name", "TASK_FAILED")).message).toContain("only letters, digits");
 });
 
-test("DROVER_MOUNT_… chooses a secret file's path, and can make it executable", async () => {
+it("DROVER_MOUNT_… chooses a secret file's path, and can make it executable", async () => {
   const variables = [
     {
       name: "TOOL_FILE",
@@ -314,7 +314,7 @@ test("DROVER_MOUNT_… chooses a secret file's path, and can make it executable"
   expect(await docker("exec", Id, "sh", "-c", 'echo "$TOOL_FILE"; "$TOOL_FILE"')).toBe("/opt/a,source=b/my-tool\nhi");
 });
 
-test("a TCP check reaches a container on a user-defined network", async () => {
+it("a TCP check reaches a container on a user-defined network", async () => {
   const { name } = await testNetwork();
   const listen =
     "exec perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 80, Listen => 5); 1 while $s->accept'";

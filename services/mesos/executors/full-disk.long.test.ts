@@ -7,9 +7,9 @@ import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { freePort } from "@drover/lib/test/port";
 import { TestFramework } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 
-test("a task without `disk` fails when its sandbox outgrows the free space, and a neighbour that only holds its files does not", async () => {
+it("a task without `disk` fails when its sandbox outgrows the free space, and a neighbour that only holds its files does not", async () => {
   const programs = await mesosPrograms();
   const master = await MesosMaster.start(programs, { MESOS_REGISTRY: "in_memory" });
   onTestFinished(() => void master.end("SIGKILL"));

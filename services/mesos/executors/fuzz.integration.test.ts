@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { isTerminal } from "@drover/lib/mesos/types";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-fuzz";
@@ -39,7 +39,7 @@ function send(port: number, bytes: Buffer): Promise<void> {
   });
 }
 
-test("an executor ignores malformed messages and messages that are not from its agent", async () => {
+it("an executor ignores malformed messages and messages that are not from its agent", async () => {
   await executors.launch("steady", { command: { value: "exec sleep 1000" } });
   await executors.reached("steady", "TASK_RUNNING");
   const address = readFileSync(join(executors.metaFolder("steady"), "pids/libprocess.pid"), "utf8");
@@ -63,7 +63,7 @@ test("an executor ignores malformed messages and messages that are not from its 
   await executors.reached("steady", "TASK_KILLED");
 });
 
-test("tasks with unusual values get a terminal status without crashing their executor", async () => {
+it("tasks with unusual values get a terminal status without crashing their executor", async () => {
   const next = random(11);
   const pick = <T>(...values: T[]): T => values[next(values.length)] as T;
   const text = () =>
@@ -116,7 +116,7 @@ test("tasks with unusual values get a terminal status without crashing their exe
   expect((await executors.agent.get("/health")).status).toBe(200);
 }, 120_000);
 
-test("an agent survives malformed requests and runs the next task", async () => {
+it("an agent survives malformed requests and runs the next task", async () => {
   const next = random(13);
   const pick = <T>(...values: T[]): T => values[next(values.length)] as T;
   const id = () => pick<unknown>({}, { value: "" }, { value: "../.." }, { value: "x".repeat(5000) }, 7, null, []);

@@ -1,6 +1,6 @@
 import type { ContainerInfo } from "@drover/lib/mesos/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 // This agent runs on the host, so it creates no cgroups. test/cluster/36-task-limits.test.ts covers those.
@@ -17,7 +17,7 @@ afterAll(() => executors?.remove());
 
 const write = (file: string, megabytes: number) => `dd if=/dev/zero of=${file} bs=1M count=${megabytes} 2>/dev/null`;
 
-test.concurrent("a task that exceeds its `disk` fails at once, and one within it does not", async () => {
+it.concurrent("a task that exceeds its `disk` fails at once, and one within it does not", async () => {
   await executors.launch("full", { disk: 2, command: { value: `trap '' TERM; ${write("a", 3)}; sleep 900` } });
   // Longer than the time between measurements. Links and holes take no space.
   const within = `${write("a", 1)}; ln a b; ln a c; ln -s /usr/bin/perl d; truncate -s 1G e; sleep 7`;
@@ -31,7 +31,7 @@ test.concurrent("a task that exceeds its `disk` fails at once, and one within it
   for (const id of ["within", "undeclared"]) await executors.reached(id, "TASK_FINISHED");
 });
 
-test.concurrent("a pod's task has its own `disk`, and a shared volume has the whole pod's", async () => {
+it.concurrent("a pod's task has its own `disk`, and a shared volume has the whole pod's", async () => {
   const source = { type: "SANDBOX_PATH", sandbox_path: { type: "PARENT", path: "shared" } } as const;
   const container: ContainerInfo = { type: "MESOS", volumes: [{ container_path: "data", mode: "RW", source }] };
   const writing = (file: string, megabytes: number) => ({ value: `${write(file, megabytes)}; sleep 900` });
@@ -41,7 +41,7 @@ test.concurrent("a pod's task has its own `disk`, and a shared volume has the wh
   expect((await executors.reached("sharer", "TASK_FAILED")).message).toMatch(/quota \(12 MB\) of volume data$/);
 });
 
-test.concurrent("/monitor/statistics has commands, Docker tasks, and all containers of a pod", async () => {
+it.concurrent("/monitor/statistics has commands, Docker tasks, and all containers of a pod", async () => {
   const hold = "exec perl -e '$x = q(a); $x x= 12 << 20; 1 while (times)[0] < 0.1; sleep 900'";
   const command = { value: `${write("$MESOS_SANDBOX/a", 1)}; ${hold}` };
   const docker = { image: IMAGE, parameters: [{ key: "label", value: `drover.test=${NAME}` }] };

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import type { ContainerInfo, Volume } from "@drover/lib/mesos/types";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 const IMAGE = "debian:bookworm-slim";
@@ -37,7 +37,7 @@ function containersOf(executorId: string): Promise<string> {
   return docker("ps", "--all", "--quiet", "--filter", `label=mesos.pod=${pod}`);
 }
 
-test("a container and a command share a volume and finish independently", async () => {
+it("a container and a command share a volume and finish independently", async () => {
   const reader = { command: { value: "until [ -s /data/file ]; do sleep 0.1; done; cat /data/file" } };
   await executors.launchPod("sharing", {
     reader: { ...reader, container: withImage({ volumes: [shared("/data")] }) },
@@ -49,7 +49,7 @@ test("a container and a command share a volume and finish independently", async 
   await waitFor("the pod's containers to be removed", async () => (await containersOf("sharing")) === "");
 });
 
-test("a container's program gets each argument once", async () => {
+it("a container's program gets each argument once", async () => {
   const commands = { named: { value: "echo", arguments: ["echo", "a b"] }, appended: { arguments: ["echo", "a b"] } };
   const tasks = Object.entries(commands).map(([id, command]) => [
     id,
@@ -62,7 +62,7 @@ test("a container's program gets each argument once", async () => {
   }
 });
 
-test("tasks on a Docker network share an address and ports, and one failure kills the others", async () => {
+it("tasks on a Docker network share an address and ports, and one failure kills the others", async () => {
   const port = executors.agent.taskPort;
   const network_infos = [{ name: NETWORK, port_mappings: [{ host_port: port, container_port: 80 }] }];
   const server = `exec perl -MIO::Socket::INET -e '$SIG{TERM} = sub { exit };
@@ -91,7 +91,7 @@ test("tasks on a Docker network share an address and ports, and one failure kill
   await executors.reached("server", "TASK_KILLED");
 });
 
-test("a pod survives an agent restart, and its containers are removed when its executor dies", async () => {
+it("a pod survives an agent restart, and its containers are removed when its executor dies", async () => {
   await executors.launchPod("survivor", {
     inside: { command: { value: "exec sleep 1000" }, container: withImage() },
     short: { command: { value: "until [ -e stop ]; do sleep 0.1; done" } },

@@ -6,7 +6,7 @@ import { docker, testNetwork } from "@drover/lib/test/image";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { freePort } from "@drover/lib/test/port";
 import { waitForStatus } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type TaskOptions, TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-registry";
@@ -76,7 +76,7 @@ function podTask(uris: string[], cached = false): TaskOptions {
   return { command: { shell: false, uris: uris.map((value) => ({ value })) }, container: { type: "MESOS", mesos } };
 }
 
-test("a private image needs credentials, which come with a task's URIs", async () => {
+it("a private image needs credentials, which come with a task's URIs", async () => {
   const denied = /no basic auth|denied|unauthorized/;
   await executors.launch("anonymous", app([]));
   await executors.launchPod("anonymous-pod", { unknown: podTask([]) });
@@ -88,7 +88,7 @@ test("a private image needs credentials, which come with a task's URIs", async (
   for (const id of ["known", "authorized"]) await executors.reached(id, "TASK_RUNNING");
 });
 
-test("a cached image starts while the registry is down, unless a pull is forced", async () => {
+it("a cached image starts while the registry is down, unless a pull is forced", async () => {
   await docker("rm", "--force", registry);
   await executors.launch("again", app([], false));
   await executors.launchPod("others", { another: podTask([], true) });

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 const RECOVERY_MS = 30_000;
 
-test("the recovery timeout of one agent outage does not kill tasks during the next", async () => {
+it("the recovery timeout of one agent outage does not kill tasks during the next", async () => {
   const executors = await TestExecutors.start("executors-recovery", { MESOS_RECOVERY_TIMEOUT: `${RECOVERY_MS}ms` });
   onTestFinished(() => executors.remove(), 60_000);
   const restartAgent = async () => {

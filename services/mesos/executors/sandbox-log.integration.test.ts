@@ -5,7 +5,7 @@ import type { Line, LogEntry, LogOptions } from "@drover/lib/mesos/logs/entry";
 import { readLogs } from "@drover/lib/mesos/logs/read-logs";
 import { agentSandbox, taskDirectory } from "@drover/lib/mesos/sandbox";
 import { isTerminal } from "@drover/lib/mesos/types";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 let executors: TestExecutors;
@@ -39,7 +39,7 @@ async function read(
 
 const textsOf = (entries: LogEntry[]): string[] => entries.map((it) => ("text" in it ? it.text : it.notice));
 
-test("both streams of a pod's container are read in their order, with their times", async () => {
+it("both streams of a pod's container are read in their order, with their times", async () => {
   const uuid = "aaaaaaaa-0000-0000-0000-000000000000";
   const [executorId, taskId] = [`instance-pod.${uuid}`, `pod.instance-${uuid}.main.1`];
   const awaitLine = (text: string, file: string) => `until grep -q ${text} ${file}; do sleep 0.01; done`;
@@ -52,7 +52,7 @@ test("both streams of a pod's container are read in their order, with their time
   expect(lines.filter(({ timeMs = 0 }) => timeMs < startedAtMs || timeMs > Date.now())).toEqual([]);
 });
 
-test("following loses no line across rotations, and a later reader is told what is gone", async () => {
+it("following loses no line across rotations, and a later reader is told what is gone", async () => {
   // Each batch nearly fills a file, and waits until the reader has it.
   const value = `for n in 1 2 3 4 5; do seq -f "$n %03g ${"x".repeat(30)}" 100; until [ -e read-$n ]; do sleep 0.05; done; done`;
   await executors.launch("rotating", { command: { value, environment: smallFiles } });
@@ -72,7 +72,7 @@ test("following loses no line across rotations, and a later reader is told what 
   expect(readdirSync(join(executors.sandbox("rotating"), ".drover-log"))).toHaveLength(6);
 }, 60_000);
 
-test("a task that truncates its output or deletes the index stays readable", async () => {
+it("a task that truncates its output or deletes the index stays readable", async () => {
   const written = (text: string) => `echo ${text}; until grep -q ${text} stdout; do sleep 0.01; done`;
   await executors.launch("truncating", { command: { value: `${written("old")}; : >stdout; echo new` } });
   await executors.launch("tidy", { command: { value: `${written("old")}; rm -r .drover-log; echo new` } });

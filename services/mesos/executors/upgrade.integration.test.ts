@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { descendantsOf } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { TestExecutors } from "./test/test-executors";
 
 const NAME = "executors-upgrade";
@@ -39,7 +39,7 @@ beforeAll(async () => {
 }, 180_000);
 afterAll(() => executors?.remove(), 60_000);
 
-test.each(ids)("the executor of a %s uses less than 3 MB of private memory", (id) => {
+it.each(ids)("the executor of a %s uses less than 3 MB of private memory", (id) => {
   const first = Number(readFileSync(join(executors.metaFolder(id), "pids/forked.pid"), "utf8"));
   const status = (pid: number) => {
     try {
@@ -55,7 +55,7 @@ test.each(ids)("the executor of a %s uses less than 3 MB of private memory", (id
   expect(kilobytes.reduce((sum, each) => sum + each)).toBeLessThan(3 * 1024);
 });
 
-test("tasks survive an upgrade that deletes the previous programs", async () => {
+it("tasks survive an upgrade that deletes the previous programs", async () => {
   const previous = executors.agent.programs;
   await upgrade("second");
   rmSync(previous, { recursive: true });

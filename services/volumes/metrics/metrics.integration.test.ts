@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import { scrapeCollector } from "@drover/lib/test/promtool";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { containerUsage } from "./container-usage";
 import { processUsage } from "./process-usage";
 import { type SlaveSources, slaveMetrics } from "./slave-metrics";
@@ -22,7 +22,7 @@ function temporaryFolder(): string {
   return folder;
 }
 
-test("an app's CPU counter rises across its tasks' exits, and its series ends with its last task", () => {
+it("an app's CPU counter rises across its tasks' exits, and its series ends with its last task", () => {
   const totals = new UsageTotals();
   const cpu = (tasks: Record<string, number | undefined>) => {
     const usages = Object.entries(tasks).map(
@@ -42,7 +42,7 @@ test("an app's CPU counter rises across its tasks' exits, and its series ends wi
   expect(cpu({})).toEqual([]);
 });
 
-test("reads Docker's statistics for cgroup v1 and v2, and tolerates a container that has exited", async () => {
+it("reads Docker's statistics for cgroup v1 and v2, and tolerates a container that has exited", async () => {
   const cpu_stats = { cpu_usage: { total_usage: 2.5e9 } };
   const statistics: Record<string, unknown> = {
     v1: { cpu_stats, memory_stats: { usage: 900, stats: { total_inactive_file: 300, inactive_file: 100 } } },
@@ -67,7 +67,7 @@ test("reads Docker's statistics for cgroup v1 and v2, and tolerates a container 
   ]);
 });
 
-test("measures the processes in an executor's sandbox, and no others", async () => {
+it("measures the processes in an executor's sandbox, and no others", async () => {
   const folder = temporaryFolder();
   const cwd = join(folder, "frameworks/F0/executors/ct:1:0:report:/runs/c1");
   mkdirSync(cwd, { recursive: true });
@@ -85,7 +85,7 @@ test("measures the processes in an executor's sandbox, and no others", async () 
   expect(usages[0]?.reading?.memoryBytes).toBeGreaterThan(64 << 20);
 });
 
-test("sums tasks by app and job, and still reports the volumes while Docker is down", async () => {
+it("sums tasks by app and job, and still reports the volumes while Docker is down", async () => {
   const usage = (id: string): Usage => ({ key: id, id, reading: { cpuSeconds: 1, memoryBytes: 10 } });
   const sources: SlaveSources = {
     attachedCount: () => 2,

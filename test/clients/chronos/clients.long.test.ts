@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { TestCluster } from "../../../services/chronos/test/test-cluster";
 import { buildClientImage, runClient } from "../client-image";
 
@@ -21,7 +21,7 @@ afterEach(({ task }) => {
 });
 
 /** Creates, runs, updates, searches, kills and deletes jobs, through the paths of 3.x and of 2.x. */
-test.each(["v1", "none"])(
+it.each(["v1", "none"])(
   "the Python client manages a job's lifecycle with API version %s",
   async (version) => {
     const image = await buildClientImage(join(__dirname, "python"));

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { TestCluster } from "../../../services/marathon/test/test-cluster";
 import { buildClientImage, runClient } from "../client-image";
 import { installNpmClient } from "../npm-client";
@@ -26,7 +26,7 @@ afterEach(({ task }) => {
  * Each client creates, scales, updates, restarts, kills, rolls back and deletes an app, and manages a group. Java's has
  * no event stream, and only Go's supports pods.
  */
-test.each(["python", "go", "java"])(
+it.each(["python", "go", "java"])(
   "the %s client manages an app's lifecycle",
   async (language) => {
     const image = await buildClientImage(join(__dirname, language));
@@ -35,7 +35,7 @@ test.each(["python", "go", "java"])(
   buildTimeoutMs,
 );
 
-test(
+it(
   "the npm client manages an app's lifecycle",
   async () => {
     const cwd = await installNpmClient(join(__dirname, "node"), "marathon-node");

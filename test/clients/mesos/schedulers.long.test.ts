@@ -5,7 +5,7 @@ import { MesosMasters } from "@drover/lib/test/mesos-masters";
 import { MesosAgent } from "@drover/lib/test/mesos-process";
 import { mesosPrograms } from "@drover/lib/test/mesos-programs";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
-import { afterAll, afterEach, beforeAll, test } from "vitest";
+import { afterAll, afterEach, beforeAll, it } from "vitest";
 import { buildClientImage } from "../client-image";
 import { installNpmClient } from "../npm-client";
 import { ClientProcess } from "./client-process";
@@ -69,7 +69,7 @@ async function startImage(language: string, ...args: string[]): Promise<ClientPr
 /** The library expects a supervisor to restart it after losing its master. */
 const supervise = 'until node "$@"; do sleep 0.5; done';
 
-test(
+it(
   "npm: mesos-framework completes its tasks across a master failover",
   () =>
     finishAcrossFailover(async (command) => {
@@ -81,7 +81,7 @@ test(
   TIMEOUT_MS,
 );
 
-test.each([
+it.each([
   ["PyPI: mesoshttp", "python"],
   ["Maven Central: mesos-rxjava", "java"],
 ])(
@@ -90,7 +90,7 @@ test.each([
   TIMEOUT_MS,
 );
 
-test(
+it(
   "Go: mesos-go completes its tasks with a custom executor that the agent fetches",
   async () => {
     const { url } = await masters.leader();

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { errors } from "./errors";
 import { jobCalls } from "./jobs";
 import { runs } from "./runs";
@@ -17,7 +17,7 @@ describe("Chronos' API", () => {
   });
 
   const api = () => target.api;
-  test("serves /ping, /metrics, the leader and the web page", async () => {
+  it("serves /ping, /metrics, the leader and the web page", async () => {
     expect((await api().get("/ping")).body.trim()).toBe("pong");
     expect((await api().get("/metrics")).body).toMatchObject({ gauges: {}, counters: {}, histograms: {} });
     expect((await api().get("leader")).body).toEqual({ leader: expect.stringMatching(/^[^:]+:\d+$/) });

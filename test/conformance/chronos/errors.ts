@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import type { ChronosApi } from "../../../services/chronos/test/chronos-api";
 import { post } from "./jobs";
 import { prefix } from "./target";
@@ -13,7 +13,7 @@ export function errors(api: () => ChronosApi): void {
     expect(response.body).toMatchObject({ status: "Bad Request", message: expect.stringMatching(message) });
   };
 
-  test.each([
+  it.each([
     ["GET", "job/none"],
     ["PUT", "job/none"],
     ["DELETE", "job/none"],
@@ -22,7 +22,7 @@ export function errors(api: () => ChronosApi): void {
     expectRejected(method, path.replace("none", `${prefix}none`), undefined, /not found/),
   );
 
-  test.each([
+  it.each([
     ["an unparsable schedule", { schedule: "every day" }, /Cannot parse schedule 'every day'/],
     ["no period", { schedule: "R/2035-01-02T03:00:00Z" }, /Cannot parse schedule/],
     ["a start before 1970", { schedule: "R/1969-01-02T03:00:00Z/P1D" }, /before 1970/],
@@ -32,14 +32,14 @@ export function errors(api: () => ChronosApi): void {
     expectRejected("POST", "iso8601", { name: `${prefix}wrong`, schedule: later, ...change }, message),
   );
 
-  test("POST dependency rejects a job without parents, and a cycle", async () => {
+  it("POST dependency rejects a job without parents, and a cycle", async () => {
     await post(api(), "iso8601", { name: `${prefix}top`, schedule: later });
     await post(api(), "dependency", { name: `${prefix}below`, parents: [`${prefix}top`] });
     await expectRejected("POST", "dependency", { name: `${prefix}below`, parents: [] }, /parent does not exist/);
     await expectRejected("POST", "dependency", { name: `${prefix}top`, parents: [`${prefix}below`] }, /cycle/);
   });
 
-  test("malformed and oversized bodies are rejected, and nothing is stored", async () => {
+  it("malformed and oversized bodies are rejected, and nothing is stored", async () => {
     for (const body of ["", "{", "[]", "null", '"x"', "7", '{"name":{}}']) {
       const { status } = await api().call("POST", "iso8601", body);
       expect(status, body).toBe(400);
@@ -51,12 +51,12 @@ export function errors(api: () => ChronosApi): void {
     expect((await api().call("POST", "iso8601", huge)).status).toBeGreaterThanOrEqual(400);
   });
 
-  test("a content type other than JSON is 415", async () => {
+  it("a content type other than JSON is 415", async () => {
     const plain = await api().call("POST", "iso8601", "{}", { "Content-Type": "text/plain" });
     expect(plain.status).toBe(415);
   });
 
-  test("generated requests never cause a server error", async () => {
+  it("generated requests never cause a server error", async () => {
     const unusual = fc.oneof(
       fc.jsonValue({ maxDepth: 4 }),
       fc.constantFrom(0, -1, Number.POSITIVE_INFINITY, "", "R/x/P", "9".repeat(400), [[]]),

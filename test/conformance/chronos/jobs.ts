@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import type { ChronosApi } from "../../../services/chronos/test/chronos-api";
 import { prefix } from "./target";
 
@@ -20,7 +20,7 @@ export function jobCalls(api: () => ChronosApi): void {
   const listed = async () => (await api().get("jobs")).body as Record<string, unknown>[];
   const find = async (name: string) => (await listed()).find((job) => job.name === name);
 
-  test("POST iso8601 fills in the defaults", async () => {
+  it("POST iso8601 fills in the defaults", async () => {
     const name = `${prefix}plain`;
     await post(api(), "iso8601", { name, schedule: later });
     const job = (await api().get(`job/${name}`)).body;
@@ -60,7 +60,7 @@ export function jobCalls(api: () => ChronosApi): void {
     });
   });
 
-  test("POST iso8601 keeps all known fields, and drops epsilon and unknown ones", async () => {
+  it("POST iso8601 keeps all known fields, and drops epsilon and unknown ones", async () => {
     const given = {
       name: `${prefix}full`,
       command: "/bin/backup.sh",
@@ -105,7 +105,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(body).not.toHaveProperty("nonsense");
   });
 
-  test("POST iso8601 again replaces the definition and keeps the counters", async () => {
+  it("POST iso8601 again replaces the definition and keeps the counters", async () => {
     const name = `${prefix}replaced`;
     await post(api(), "iso8601", { name, schedule: later, command: "a", owner: "x", successCount: 7 });
     expect(await api().job(name)).toMatchObject({ successCount: 7 });
@@ -113,7 +113,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await api().job(name)).toMatchObject({ command: "b", owner: "", successCount: 7 });
   });
 
-  test("a job can be converted between dependent and scheduled", async () => {
+  it("a job can be converted between dependent and scheduled", async () => {
     const [parent, child] = [`${prefix}parent`, `${prefix}child`];
     await post(api(), "iso8601", { name: parent, schedule: later });
     await post(api(), "dependency", { name: child, parents: [parent], command: "true" });
@@ -126,7 +126,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await api().job(child)).not.toHaveProperty("schedule");
   });
 
-  test("GET jobs fills uris and fetch from each other", async () => {
+  it("GET jobs fills uris and fetch from each other", async () => {
     const [old, recent] = [`${prefix}uris`, `${prefix}fetch`];
     await post(api(), "iso8601", { name: old, schedule: later, uris: ["http://h/a"] });
     await post(api(), "iso8601", { name: recent, schedule: later, fetch: [{ uri: "http://h/b" }] });
@@ -136,7 +136,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await find(recent)).toMatchObject({ uris: ["http://h/b"] });
   });
 
-  test("GET jobs/summary", async () => {
+  it("GET jobs/summary", async () => {
     const { status, body } = await api().get("jobs/summary");
     expect(status).toBe(200);
     const of = (name: string) => (body.jobs as { name: string }[]).find((job) => job.name === prefix + name);
@@ -145,7 +145,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(of("child")).toEqual({ name: `${prefix}child`, ...states, schedule: "", parents: [`${prefix}parent`] });
   });
 
-  test("GET jobs/search matches substrings case-insensitively, with limit and offset", async () => {
+  it("GET jobs/search matches substrings case-insensitively, with limit and offset", async () => {
     const search = async (query: string) => {
       const { status, body } = await api().get(`jobs/search?${query}`);
       expect(status).toBe(200);
@@ -159,7 +159,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(await search(`name=${prefix}&limit=2&offset=1`)).toEqual(all.slice(1, 3));
   });
 
-  test("GET graph/csv and graph/dot", async () => {
+  it("GET graph/csv and graph/dot", async () => {
     const csv = await api().get("graph/csv");
     expect(csv.headers.get("content-type")).toContain("text/plain");
     expect(csv.body).toContain(`node,${prefix}plain,fresh,idle\n`);
@@ -171,7 +171,7 @@ export function jobCalls(api: () => ChronosApi): void {
     expect(dot.body).toContain(`${number("parent")} -> ${number("child")};`);
   });
 
-  test("DELETE job: children get its parents, or its schedule", async () => {
+  it("DELETE job: children get its parents, or its schedule", async () => {
     const [a, b, c] = ["a", "b", "c"].map((name) => `${prefix}line-${name}`) as [string, string, string];
     await post(api(), "iso8601", { name: a, schedule: later });
     await post(api(), "dependency", { name: b, parents: [a] });

@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, test } from "vitest";
+import { afterAll, afterEach, beforeAll, it } from "vitest";
 import type { ChronosProcess } from "../../../services/chronos/test/chronos-process";
 import { TestCluster } from "../../../services/chronos/test/test-cluster";
 import { differences, expectOnly } from "../recorded";
@@ -44,7 +44,7 @@ async function outcomeOf(name: string): Promise<Json> {
   return { successCount, errorCount, errorsSinceLastSuccess, disabled, status, state, attempts };
 }
 
-test("jobs reach the same final state as upstream after runs, failures and retries", async () => {
+it("jobs reach the same final state as upstream after runs, failures and retries", async () => {
   const runs: readonly RecordedRun[] = recorded;
   for (const { path, job } of runs) {
     await chronos.call("POST", path, job.schedule ? { ...job, schedule: fromNow(job.schedule) } : job);

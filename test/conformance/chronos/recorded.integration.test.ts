@@ -6,7 +6,7 @@ import type { Json } from "@drover/lib/framework/test/call-json";
 import { createLogger } from "@drover/lib/log";
 import { freePort } from "@drover/lib/test/port";
 import { startZookeeper, type TestZookeeper } from "@drover/lib/test/zookeeper";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { type Chronos, startChronos } from "../../../services/chronos/chronos";
 import { readSettings } from "../../../services/chronos/settings";
 import { ChronosApi } from "../../../services/chronos/test/chronos-api";
@@ -103,7 +103,7 @@ function inJob(job: Json): Json {
   return Array.isArray(job?.parents) ? { ...job, parents: [...job.parents].sort() } : job;
 }
 
-test.each(Object.entries(recorded as Record<string, Step[]>))(
+it.each(Object.entries(recorded as Record<string, Step[]>))(
   "responses match upstream, except for documented differences: %s",
   async (folder, steps) => {
     const found: string[] = [];
@@ -122,7 +122,7 @@ test.each(Object.entries(recorded as Record<string, Step[]>))(
   120_000,
 );
 
-test("the documentation lists every difference", () => {
+it("the documentation lists every difference", () => {
   const text = readFileSync(join(__dirname, "../../../docs/chronos.md"), "utf8");
   expect(deliberate.filter(({ why }) => !text.includes(why))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import type { ChronosApi } from "../../../services/chronos/test/chronos-api";
 import { post } from "./jobs";
 import { prefix } from "./target";
@@ -19,7 +19,7 @@ export function runs(api: () => ChronosApi): void {
       60_000,
     );
 
-  test("a due job runs, reports statistics, and is disabled after its last repetition", async () => {
+  it("a due job runs, reports statistics, and is disabled after its last repetition", async () => {
     const name = `${prefix}once`;
     const command = 'test -n "$CHRONOS_JOB_RUN_TIME" && test "$CHRONOS_JOB_NAME:$LEVEL" = conformance-once:7';
     const environmentVariables = [{ name: "LEVEL", value: "7" }];
@@ -40,7 +40,7 @@ export function runs(api: () => ChronosApi): void {
     expect((await api().get("graph/csv")).body).toContain(`node,${name},success,idle`);
   });
 
-  test("a manual run appends its arguments to the command, and triggers the children", async () => {
+  it("a manual run appends its arguments to the command, and triggers the children", async () => {
     const [parent, child] = [`${prefix}manual`, `${prefix}follows`];
     await post(api(), "iso8601", { name: parent, command: "test a-b =", schedule: never, retries: 0, ...small });
     await post(api(), "dependency", { name: child, command: "true", parents: [parent], ...small });
@@ -49,7 +49,7 @@ export function runs(api: () => ChronosApi): void {
     expect(await api().succeeded(child, 1, 60_000)).toMatchObject({ successCount: 1 });
   });
 
-  test("a failure is counted, and triggers the children only with softError", async () => {
+  it("a failure is counted, and triggers the children only with softError", async () => {
     const [hard, soft] = [`${prefix}hard`, `${prefix}soft`];
     for (const [name, softError] of [
       [hard, false],
@@ -67,7 +67,7 @@ export function runs(api: () => ChronosApi): void {
     expect((await api().get("graph/csv")).body).toContain(`node,${hard},failure,idle`);
   });
 
-  test("PUT job/success resets the error streak and triggers the children", async () => {
+  it("PUT job/success resets the error streak and triggers the children", async () => {
     const name = `${prefix}hard`;
     const { status, body } = await api().call("PUT", `job/success/${name}`);
     expect([status, body]).toEqual([200, `marked job ${name} as successful: true`]);
@@ -77,7 +77,7 @@ export function runs(api: () => ChronosApi): void {
     expect(unknown.body).toBe(`marked job ${prefix}none as successful: false`);
   });
 
-  test("a job has one run at a time, and DELETE task/kill stops it without an error", async () => {
+  it("a job has one run at a time, and DELETE task/kill stops it without an error", async () => {
     const name = `${prefix}endless`;
     await post(api(), "iso8601", { name, command: "sleep 1000", schedule: never, ...small });
     await api().call("PUT", `job/${name}`);
@@ -88,7 +88,7 @@ export function runs(api: () => ChronosApi): void {
     expect(await api().job(name)).toMatchObject({ successCount: 0, errorCount: 0, lastError: "" });
   });
 
-  test("a disabled job does not run, even manually", async () => {
+  it("a disabled job does not run, even manually", async () => {
     const name = `${prefix}off`;
     await post(api(), "iso8601", { name, command: "true", schedule: once, disabled: true, ...small });
     expect((await api().call("PUT", `job/${name}`)).status).toBe(204);

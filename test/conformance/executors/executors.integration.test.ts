@@ -3,7 +3,7 @@ import type { Offer, Resource, TaskInfo, TaskStatus } from "@drover/lib/mesos/ty
 import { TestMesos } from "@drover/lib/test/mesos";
 import { TestFramework } from "@drover/lib/test/test-framework";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { recorded } from "./recorded";
 
 const WAIT_TIMEOUT_MS = 30_000;
@@ -34,7 +34,7 @@ afterAll(async () => {
   await mesos?.remove();
 }, TIMEOUT_MS);
 
-test.for(Object.entries(recorded))(
+it.for(Object.entries(recorded))(
   "updates match upstream for %s",
   { timeout: TIMEOUT_MS },
   async ([name, recording]) => {
@@ -47,7 +47,7 @@ test.for(Object.entries(recorded))(
   },
 );
 
-test("killing one task of a pod kills the other, and the executor exits 0", {
+it("killing one task of a pod kills the other, and the executor exits 0", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const offer = await freshOffer();

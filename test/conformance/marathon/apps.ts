@@ -1,9 +1,9 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, deployment, idsOf, type MarathonApi, sleeper } from "./api";
 
 export function appCalls(api: () => MarathonApi): void {
-  test("POST returns 201 with the app, its location and the deployment; a second POST is 409", async () => {
+  it("POST returns 201 with the app, its location and the deployment; a second POST is 409", async () => {
     const app = { id: `${base}/post`, ...sleeper };
     const { status, headers, body } = await api().call("POST", "/v2/apps", app);
     expect(status).toBe(201);
@@ -19,7 +19,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/apps${app.id}`)).status).toBe(404);
   });
 
-  test("GET of one app shows counts, tasks and deployments; GET of many filters by id, cmd and label", async () => {
+  it("GET of one app shows counts, tasks and deployments; GET of many filters by id, cmd and label", async () => {
     const labels = { tier: "front", team: "red" };
     const [one, two] = [`${base}/list/one`, `${base}/list/two`];
     await Promise.all([
@@ -46,7 +46,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().get("/v2/apps?label=a%20b%20c")).status).toBe(422);
   });
 
-  test("PUT creates with 201 and updates with 200; a partial update keeps omitted fields", async () => {
+  it("PUT creates with 201 and updates with 200; a partial update keeps omitted fields", async () => {
     const id = `${base}/put`;
     const created = await api().call("PUT", `/v2/apps${id}`, { ...sleeper, env: { A: "1" }, labels: { l: "1" } });
     expect([created.status, created.body]).toEqual([201, deployment]);
@@ -62,7 +62,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect([bare.labels, bare.env]).toEqual([{}, undefined]);
   });
 
-  test("PATCH updates but never creates; an array changes several apps in one deployment", async () => {
+  it("PATCH updates but never creates; an array changes several apps in one deployment", async () => {
     const id = `${base}/put`;
     const patched = await api().call("PATCH", `/v2/apps${id}`, { env: { B: "2" } });
     expect([patched.status, patched.body]).toEqual([200, deployment]);
@@ -79,7 +79,7 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().app(`${base}/many`)).instances).toBe(0);
   });
 
-  test("versions are listed newest first; PUT of only a version rolls back", async () => {
+  it("versions are listed newest first; PUT of only a version rolls back", async () => {
     const id = `${base}/versioned`;
     await api().run({ id, ...sleeper, instances: 0, env: { N: "1" } });
     await api().run({ id, ...sleeper, instances: 0, env: { N: "2" } });
@@ -101,7 +101,7 @@ export function appCalls(api: () => MarathonApi): void {
     });
   });
 
-  test("scaling keeps running tasks; a restart replaces all of them", async () => {
+  it("scaling keeps running tasks; a restart replaces all of them", async () => {
     const id = `${base}/scale`;
     const [oldest] = await api().run({ id, ...sleeper });
     const three = await api().run({ id, ...sleeper, instances: 3 });
@@ -117,14 +117,14 @@ export function appCalls(api: () => MarathonApi): void {
     expect((await api().call("POST", `/v2/apps${base}/none/restart`)).status).toBe(404);
   });
 
-  test("OLDEST_FIRST kills the oldest task when scaling down", async () => {
+  it("OLDEST_FIRST kills the oldest task when scaling down", async () => {
     const app = { id: `${base}/oldest`, ...sleeper, killSelection: "OLDEST_FIRST" };
     const [oldest] = await api().run(app);
     await api().run({ ...app, instances: 2 });
     expect(idsOf(await api().run({ ...app, instances: 1 }))).not.toContain(oldest.id);
   });
 
-  test("DELETE returns the deployment that stops the app, and forces by default", async () => {
+  it("DELETE returns the deployment that stops the app, and forces by default", async () => {
     const id = `${base}/delete`;
     const stuck = await api().call("POST", "/v2/apps", { id, ...sleeper, cpus: 10_000 });
     expect((await api().call("DELETE", `/v2/apps${id}?force=false`)).status).toBe(409);

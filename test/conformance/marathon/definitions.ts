@@ -1,5 +1,5 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
 /** How posted definitions are normalized: defaults, both networking formats, and service ports. */
@@ -14,7 +14,7 @@ export function definitions(api: () => MarathonApi): void {
   }
   const docker = { type: "DOCKER", docker: { image: "debian:bookworm-slim" } };
 
-  test("defaults are filled in", async () => {
+  it("defaults are filled in", async () => {
     const app = await post({ cpus: undefined, mem: undefined });
     expect(app).toMatchObject({
       ...{ cpus: 1, mem: 128, disk: 0, gpus: 0, executor: "", labels: {} },
@@ -30,7 +30,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(absent.filter((field) => field in app)).toEqual([]);
   });
 
-  test("health and readiness checks get their defaults", async () => {
+  it("health and readiness checks get their defaults", async () => {
     const app = await post({
       portDefinitions: [{ port: 0, name: "http-api" }],
       healthChecks: [
@@ -54,7 +54,7 @@ export function definitions(api: () => MarathonApi): void {
     ]);
   });
 
-  test("legacy networking is returned in the current format", async () => {
+  it("legacy networking is returned in the current format", async () => {
     const portMappings = [{ containerPort: 80, hostPort: 0, servicePort: 0 }];
     const bridge = await post({
       container: { ...docker, docker: { ...docker.docker, network: "BRIDGE", portMappings } },
@@ -84,7 +84,7 @@ export function definitions(api: () => MarathonApi): void {
     ]);
   });
 
-  test("bridge and overlay networks keep their port names and protocols", async () => {
+  it("bridge and overlay networks keep their port names and protocols", async () => {
     const bridge = await post({ container: docker, networks: [{ mode: "container/bridge" }] });
     expect(bridge.container.portMappings).toMatchObject([{ containerPort: 0, hostPort: 0, name: "default" }]);
     const portMappings = [
@@ -100,7 +100,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(overlay.container.portMappings[1]).not.toHaveProperty("hostPort");
   });
 
-  test("service ports are assigned once, and explicit ones are kept", async () => {
+  it("service ports are assigned once, and explicit ones are kept", async () => {
     const portMappings = [{ containerPort: 80 }, { containerPort: 81, servicePort: 9123 }];
     const fields = { container: { ...docker, portMappings }, networks: [{ mode: "container/bridge" }] };
     const first = (await post(fields)).container.portMappings.map(({ servicePort }: Json) => servicePort);
@@ -116,7 +116,7 @@ export function definitions(api: () => MarathonApi): void {
     expect(new Set(all).size).toBe(all.length);
   });
 
-  test("host volumes and external volumes are accepted", async () => {
+  it("host volumes and external volumes are accepted", async () => {
     const external = { name: "data", provider: "dvdi", options: { "dvdi/driver": "rexray" } };
     const volumes = [
       { containerPath: "/etc/x", hostPath: "/etc", mode: "RO" },

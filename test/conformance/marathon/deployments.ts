@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, deployment, type MarathonApi, sleeper } from "./api";
 
 /** Deployment status, locking and rollback. */
@@ -10,7 +10,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
   const findDeployment = async (deploymentId: string): Promise<Json> =>
     (await api().get("/v2/deployments")).body.find((each: Json) => each.id === deploymentId);
 
-  test("a running deployment shows its steps and progress", async () => {
+  it("a running deployment shows its steps and progress", async () => {
     await api().run({ id, ...sleeper });
     const update = await api().call("PUT", `/v2/apps${id}`, tooLarge);
     const shown = await waitFor("the deployment", () => findDeployment(update.body.deploymentId));
@@ -27,7 +27,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect((await api().app(id)).deployments).toEqual([{ id: update.body.deploymentId }]);
   });
 
-  test("an app in a deployment is locked: 409 with the deployment, unless forced", async () => {
+  it("an app in a deployment is locked: 409 with the deployment, unless forced", async () => {
     const [locking] = (await api().app(id)).deployments;
     const locked = await api().call("PUT", `/v2/apps${id}`, { instances: 2 });
     expect([locked.status, locked.body]).toEqual([
@@ -39,7 +39,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect(await findDeployment(locking.id)).toBeUndefined();
   });
 
-  test("DELETE rolls back; with force it only cancels", async () => {
+  it("DELETE rolls back; with force it only cancels", async () => {
     const [{ id: current }] = (await api().app(id)).deployments;
     const stopped = await api().call("DELETE", `/v2/deployments/${current}?force=true`);
     expect(stopped.status).toBe(202);
@@ -57,7 +57,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect([unknown.status, unknown.body.message]).toEqual([404, expect.stringContaining("no-such-deployment")]);
   });
 
-  test("rolling back the deployment that created an app removes it", async () => {
+  it("rolling back the deployment that created an app removes it", async () => {
     const fresh = `${base}/never`;
     const created = await api().call("POST", "/v2/apps", { id: fresh, ...sleeper, ...tooLarge });
     const back = await api().call("DELETE", `/v2/deployments/${created.headers.get("marathon-deployment-id")}`);
@@ -65,7 +65,7 @@ export function deploymentCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/apps${fresh}`)).status).toBe(404);
   });
 
-  test("a rolling upgrade stays within its health and capacity limits", async () => {
+  it("a rolling upgrade stays within its health and capacity limits", async () => {
     const app = { id: `${base}/rolling`, ...sleeper, instances: 4 };
     await api().run({ ...app, upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0.25 } });
     const update = await api().call("PUT", `/v2/apps${app.id}`, { env: { NEW: "1" } });

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
 /** Rejected requests: status codes, messages and error paths. */
@@ -9,7 +9,7 @@ export function errors(api: () => MarathonApi): void {
   const persistent = { containerPath: "data", mode: "RW", persistent: { size: 10 } };
   const post = (fields: object) => api().call("POST", "/v2/apps", { ...app, ...fields });
 
-  test("invalid JSON is 400, with the parser's message", async () => {
+  it("invalid JSON is 400, with the parser's message", async () => {
     for (const body of ["{", "nonsense"]) {
       const response = await api().call("POST", "/v2/apps", body);
       expect([response.status, response.body.message]).toEqual([400, "Invalid JSON"]);
@@ -17,7 +17,7 @@ export function errors(api: () => MarathonApi): void {
     }
   });
 
-  test.each<[string, object, string, RegExp]>([
+  it.each<[string, object, string, RegExp]>([
     ["a string for a number", { cpus: "1" }, "/cpus", /^error\.expected\.jsnumber$/],
     ["a number for a string", { cmd: 1 }, "/cmd", /^error\.expected\.jsstring$/],
     ["an object for an array", { constraints: {} }, "/constraints", /^error\.expected\.jsarray$/],
@@ -36,7 +36,7 @@ export function errors(api: () => MarathonApi): void {
     expect(body).toEqual({ message: "Invalid JSON", details: [{ path, errors: [expect.stringMatching(message)] }] });
   });
 
-  test.each<[string, object, string, RegExp]>([
+  it.each<[string, object, string, RegExp]>([
     [
       "a reserved id",
       { id: `${base}/tasks` },
@@ -161,7 +161,7 @@ export function errors(api: () => MarathonApi): void {
     expect(body.details).toContainEqual({ path, errors: [expect.stringMatching(message)] });
   });
 
-  test.each<[string, object]>([
+  it.each<[string, object]>([
     ["container.docker.network", { ...bridge, container: { ...docker, docker: { image: "x", network: "HOST" } } }],
     ["ipAddress", { ...bridge, ipAddress: { networkName: "x" } }],
     ["ports and portDefinitions", { ports: [80], portDefinitions: [{ port: 81 }] }],
@@ -170,7 +170,7 @@ export function errors(api: () => MarathonApi): void {
     expect((await post(fields)).status).toBe(422);
   });
 
-  test("no rejected app was created", async () => {
+  it("no rejected app was created", async () => {
     expect((await api().get(`/v2/apps${app.id}`)).status).toBe(404);
     expect(await api().get(`/v2/apps${base}/none`)).toMatchObject({
       status: 404,

@@ -1,7 +1,7 @@
 import { EventStream } from "@drover/lib/marathon/event-stream";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
 export function eventStream(api: () => MarathonApi): void {
@@ -22,7 +22,7 @@ export function eventStream(api: () => MarathonApi): void {
     return { events, close: () => stream.close() };
   }
 
-  test("an app's lifecycle events arrive in order, filtered by type", async () => {
+  it("an app's lifecycle events arrive in order, filtered by type", async () => {
     const types = ["status_update_event", "deployment_success", "api_post_event", "app_terminated_event"];
     const { events, close } = await listen(types);
     const id = `${base}/told`;
@@ -56,7 +56,7 @@ export function eventStream(api: () => MarathonApi): void {
     });
   });
 
-  test("deployment events carry their plan and step, and instance events their condition", async () => {
+  it("deployment events carry their plan and step, and instance events their condition", async () => {
     const { events, close } = await listen(["deployment_info", "deployment_step_success", "instance_changed_event"]);
     const id = `${base}/planned`;
     await api().run({ id, ...sleeper });
@@ -75,7 +75,7 @@ export function eventStream(api: () => MarathonApi): void {
     expect(conditions.at(-1)).toBe("Running");
   });
 
-  test("a rejected change and a cancelled deployment publish failure events", async () => {
+  it("a rejected change and a cancelled deployment publish failure events", async () => {
     const { events, close } = await listen(["group_change_failed", "deployment_step_failure", "deployment_failed"]);
     const id = `${base}/stopped`;
     const { headers } = await api().call("POST", "/v2/apps", { id, ...sleeper, cpus: 10_000 });
@@ -91,7 +91,7 @@ export function eventStream(api: () => MarathonApi): void {
     ]);
   });
 
-  test("the stream is text/event-stream with a space after each colon", async () => {
+  it("the stream is text/event-stream with a space after each colon", async () => {
     const attempt = new AbortController();
     const response = await fetch(`${api().url}/v2/events?event_type=event_stream_attached`, {
       headers: { Accept: "text/event-stream", ...api().authorization },
@@ -112,7 +112,7 @@ export function eventStream(api: () => MarathonApi): void {
     attempt.abort();
   });
 
-  test("adding a health check publishes an event", async () => {
+  it("adding a health check publishes an event", async () => {
     const { events, close } = await listen(["add_health_check_event"]);
     const healthChecks = [{ protocol: "TCP", portIndex: 0 }];
     const { body } = await api().call("PUT", `/v2/apps${base}/checked`, { ...sleeper, instances: 0, healthChecks });

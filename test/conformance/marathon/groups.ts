@@ -1,5 +1,5 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, deployment, type MarathonApi, sleeper } from "./api";
 
 export function groupCalls(api: () => MarathonApi): void {
@@ -14,7 +14,7 @@ export function groupCalls(api: () => MarathonApi): void {
     groups: [{ id: "sub", apps: [{ id: "job", ...idle }] }],
   };
 
-  test("a dry run shows the steps: dependencies come first", async () => {
+  it("a dry run shows the steps: dependencies come first", async () => {
     const { status, body } = await api().call("PUT", `/v2/groups${id}?dryRun=true`, group);
     expect(status).toBe(200);
     const sized = body.steps.flatMap(({ actions }: Json) =>
@@ -25,7 +25,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/groups${id}`)).status).toBe(404);
   });
 
-  test("POST returns 201 and deploys in dependency order; a second POST is 409", async () => {
+  it("POST returns 201 and deploys in dependency order; a second POST is 409", async () => {
     const { status, headers, body } = await api().call("POST", "/v2/groups", group);
     expect([status, body]).toEqual([201, deployment]);
     expect(headers.get("location")).toMatch(new RegExp(`${id}$`));
@@ -36,7 +36,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect([again.status, again.body.message]).toEqual([409, expect.stringContaining(id)]);
   });
 
-  test("GET shows the group's members, filtered by embed", async () => {
+  it("GET shows the group's members, filtered by embed", async () => {
     const { body } = await api().get(`/v2/groups${id}`);
     expect(body).toMatchObject({ id, groups: [{ id: `${id}/sub` }], pods: [], dependencies: [] });
     expect(body.apps.map((app: Json) => app.id).sort()).toEqual([`${id}/db`, `${id}/web`]);
@@ -53,7 +53,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect([none.status, none.body]).toEqual([404, { details: [], message: `Group '${base}/none' does not exist` }]);
   });
 
-  test("PUT replaces the submitted lists, scales with scaleBy, and rolls back with a version", async () => {
+  it("PUT replaces the submitted lists, scales with scaleBy, and rolls back with a version", async () => {
     const before = (await api().get(`/v2/groups${id}/versions`)).body;
     const put = await api().call("PUT", `/v2/groups${id}`, { apps: [{ id: "db", ...sleeper }] });
     expect([put.status, put.body]).toEqual([200, deployment]);
@@ -77,7 +77,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect((await api().call("PUT", `/v2/groups${id}`, { version: "2015-01-01T00:00:00.000Z" })).status).toBe(422);
   });
 
-  test("dependency cycles and members outside the group are rejected", async () => {
+  it("dependency cycles and members outside the group are rejected", async () => {
     const cycle = await api().call("PUT", `/v2/groups${base}/cycle`, {
       apps: [
         { id: "a", ...idle, dependencies: ["b"] },
@@ -89,7 +89,7 @@ export function groupCalls(api: () => MarathonApi): void {
     expect([outside.status, JSON.stringify(outside.body)]).toEqual([422, expect.stringMatching(/is not child of/)]);
   });
 
-  test("DELETE removes the group and its contents", async () => {
+  it("DELETE removes the group and its contents", async () => {
     const { status, body } = await api().call("DELETE", `/v2/groups${id}`);
     expect([status, body]).toEqual([200, deployment]);
     await api().finished(body.deploymentId);

@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, deployment, type MarathonApi } from "./api";
 
 export function podCalls(api: () => MarathonApi): void {
@@ -19,7 +19,7 @@ export function podCalls(api: () => MarathonApi): void {
   const status = async (): Promise<Json> => (await api().get(`/v2/pods${id}::status`)).body;
   const done = async (headers: Headers) => api().finished(headers.get("marathon-deployment-id") ?? "");
 
-  test("HEAD reports pod support; POST returns 201 with the defaults", async () => {
+  it("HEAD reports pod support; POST returns 201 with the defaults", async () => {
     expect((await api().call("HEAD", "/v2/pods")).status).toBe(200);
     const { status: code, headers, body } = await api().call("POST", "/v2/pods", pod);
     expect(code, JSON.stringify(body)).toBe(201);
@@ -40,7 +40,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect((await api().call("POST", "/v2/pods", pod)).status).toBe(409);
   });
 
-  test("the status lists instances, containers and ports", async () => {
+  it("the status lists instances, containers and ports", async () => {
     const stable = await waitFor("a stable pod", async () => {
       const body = await status();
       return body.status === "STABLE" ? body : undefined;
@@ -68,7 +68,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect((await api().get(`/v2/groups${base}`)).body.pods.map((each: Json) => each.id)).toContain(id);
   });
 
-  test("PUT scales without a restart, restarts on a change, and keeps the versions", async () => {
+  it("PUT scales without a restart, restarts on a change, and keeps the versions", async () => {
     const [first] = (await status()).instances;
     const scaled = await api().call("PUT", `/v2/pods${id}`, { ...pod, scaling: { kind: "fixed", instances: 2 } });
     expect([scaled.status, scaled.body.scaling.instances]).toEqual([200, 2]);
@@ -87,7 +87,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect([stored.status, stored.body.environment]).toEqual([200, undefined]);
   });
 
-  test("an instance that is killed is replaced", async () => {
+  it("an instance that is killed is replaced", async () => {
     const [instance] = (await status()).instances;
     const killed = await api().call("DELETE", `/v2/pods${id}::instances/${instance.id}`);
     expect([killed.status, killed.body.instanceId]).toEqual([200, instance.id]);
@@ -97,7 +97,7 @@ export function podCalls(api: () => MarathonApi): void {
     });
   });
 
-  test.each<[string, object, RegExp]>([
+  it.each<[string, object, RegExp]>([
     ["no container", { containers: [] }, /containers/],
     ["duplicate container names", { containers: [container("a"), container("a")] }, /unique/],
     [
@@ -118,7 +118,7 @@ export function podCalls(api: () => MarathonApi): void {
     expect(JSON.stringify(body)).toMatch(message);
   });
 
-  test("DELETE returns 202 with the deployment", async () => {
+  it("DELETE returns 202 with the deployment", async () => {
     const { status: code, headers } = await api().call("DELETE", `/v2/pods${id}`);
     expect(code).toBe(202);
     await done(headers);

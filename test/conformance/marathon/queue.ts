@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, type MarathonApi, sleeper } from "./api";
 
 export function queueCalls(api: () => MarathonApi): void {
@@ -10,7 +10,7 @@ export function queueCalls(api: () => MarathonApi): void {
     found?.processedOffersSummary.rejectSummaryLaunchAttempt.find((each: Json) => each.reason === reason)?.declined ??
     0;
 
-  test.each([
+  it.each([
     ["InsufficientCpus", { cpus: 10_000 }],
     ["InsufficientMemory", { mem: 100_000_000 }],
     ["InsufficientDisk", { disk: 1_000_000_000 }],
@@ -43,7 +43,7 @@ export function queueCalls(api: () => MarathonApi): void {
     expect(await item(id)).toBeUndefined();
   });
 
-  test("embed=lastUnusedOffers shows the offers that did not fit", async () => {
+  it("embed=lastUnusedOffers shows the offers that did not fit", async () => {
     const id = `${base}/queued`;
     await api().call("POST", "/v2/apps", { id, ...sleeper, cpus: 10_000 });
     const [unused] = await waitFor("an unused offer", async () => {
@@ -59,7 +59,7 @@ export function queueCalls(api: () => MarathonApi): void {
     await api().remove(id);
   });
 
-  test("a failed task causes a launch delay, which DELETE resets", async () => {
+  it("a failed task causes a launch delay, which DELETE resets", async () => {
     const id = `${base}/fails`;
     await api().call("POST", "/v2/apps", { id, ...sleeper, cmd: "exit 3", backoffSeconds: 60 });
     const delayed = await waitFor("the delay", async () => {

@@ -1,5 +1,5 @@
 import { appOf } from "@drover/lib/marathon/test/sample-app";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { upgradeLimits } from "../../../services/marathon/deployments/instance-changes";
 import { SimulatedOffers } from "../../../services/marathon/test/simulated-offers";
 
@@ -12,7 +12,7 @@ async function placed(app: object) {
   return { counts, reasons: unused.map(({ reason }) => reason) };
 }
 
-test.each([
+it.each([
   ["attribute-missing", [["nope", "UNIQUE"]], 1, [0, 0]],
   ["cluster-r2", [["zone", "CLUSTER", "r2"]], 2, [0, 2]],
   ["cluster", [["zone", "CLUSTER"]], 4, [4, 0]],
@@ -28,7 +28,7 @@ test.each([
   expect((await placed({ constraints, instances })).counts).toEqual(counts);
 });
 
-test.each([
+it.each([
   ["cpus", { cpus: 1_000 }, "InsufficientCpus"],
   ["mem", { mem: 900_000 }, "InsufficientMemory"],
   ["disk", { disk: 9_000_000 }, "InsufficientDisk"],
@@ -39,7 +39,7 @@ test.each([
 });
 
 /** For four instances: the minimum serving and the maximum total tasks at any time in the recording. */
-test.each([
+it.each([
   ["upgrades/1-1", 1, 1, 4, 8],
   ["upgrades-mesos-checks/0-0", 0, 0, 0, 4],
   ["upgrades-mesos-checks/1-0", 1, 0, 4, 5],

@@ -4,7 +4,7 @@ import { callJson, type Json } from "@drover/lib/framework/test/call-json";
 import { EventStream } from "@drover/lib/marathon/event-stream";
 import type { MarathonEvent } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { webServer } from "../../../services/marathon/test/test-cluster";
 import { differences, expectOnly, type Recorded } from "../recorded";
 import type { MarathonApi } from "./api";
@@ -155,19 +155,19 @@ describe.concurrent.each(marathons)("Marathon %i", (number) => {
     }, 60_000);
 
     const own = folders.filter((_, index) => index % marathons.length === number - 1);
-    test.each(own)(
+    it.each(own)(
       "responses match upstream, except for documented differences: %s",
       async (folder, steps) => expectOnly(deliberate, folder, await replay(marathon, steps), isExternal),
       240_000,
     );
 
     if (number === 1) {
-      test("events have upstream's fields throughout an app's lifecycle", () => compareEvents(marathon), 60_000);
+      it("events have upstream's fields throughout an app's lifecycle", () => compareEvents(marathon), 60_000);
     }
   });
 });
 
-test("the documentation lists every difference", () => {
+it("the documentation lists every difference", () => {
   const text = readFileSync(join(__dirname, "../../../docs/marathon.md"), "utf8");
   expect(deliberate.filter(({ why }) => !text.includes(why))).toEqual([]);
 });

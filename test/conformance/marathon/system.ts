@@ -1,8 +1,8 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import type { MarathonApi } from "./api";
 
 export function systemCalls(api: () => MarathonApi): void {
-  test("GET /ping returns pong, and HEAD succeeds", async () => {
+  it("GET /ping returns pong, and HEAD succeeds", async () => {
     const { status, body } = await api().get("/ping");
     expect([status, body.trim()]).toEqual([200, "pong"]);
     expect((await api().get("/ping?from=monitor")).status).toBe(200);
@@ -10,7 +10,7 @@ export function systemCalls(api: () => MarathonApi): void {
     expect([200, 204]).toContain(head.status);
   });
 
-  test("GET /v2/info names the framework, the leader and the configuration", async () => {
+  it("GET /v2/info names the framework, the leader and the configuration", async () => {
     const { status, body } = await api().get("/v2/info");
     expect(status).toBe(200);
     expect(body).toMatchObject({
@@ -35,14 +35,14 @@ export function systemCalls(api: () => MarathonApi): void {
     });
   });
 
-  test("GET /v2/leader and the X-Marathon-Leader header name the same leader", async () => {
+  it("GET /v2/leader and the X-Marathon-Leader header name the same leader", async () => {
     const { status, body, headers } = await api().get("/v2/leader");
     expect(status).toBe(200);
     expect(Object.keys(body)).toEqual(["leader"]);
     expect(headers.get("x-marathon-leader")).toMatch(new RegExp(`^https?://${body.leader}$`));
   });
 
-  test("GET /metrics returns gauges, and /metrics/prometheus is text if it is served", async () => {
+  it("GET /metrics returns gauges, and /metrics/prometheus is text if it is served", async () => {
     const { status, body } = await api().get("/metrics");
     expect(status).toBe(200);
     expect(body).toMatchObject({ version: expect.any(String), gauges: expect.any(Object) });
@@ -51,19 +51,19 @@ export function systemCalls(api: () => MarathonApi): void {
     if (prometheus.status === 200) expect(prometheus.body).toMatch(/^[a-z_]+(\{.*\})? [-0-9.eE+]+$/m);
   });
 
-  test("GET /logging and /config are served", async () => {
+  it("GET /logging and /config are served", async () => {
     for (const path of ["/logging", "/config"]) {
       expect([path, (await api().get(path)).status]).toEqual([path, 200]);
     }
   });
 
-  test("GET / redirects to the web UI; GET /v2/plugins is empty", async () => {
+  it("GET / redirects to the web UI; GET /v2/plugins is empty", async () => {
     const { status, headers } = await api().get("/");
     expect([status, headers.get("location")]).toEqual([302, expect.stringMatching(/\/ui\/$/)]);
     expect((await api().get("/v2/plugins")).body).toEqual({ plugins: [] });
   });
 
-  test("an unsupported method is 405", async () => {
+  it("an unsupported method is 405", async () => {
     expect((await api().call("POST", "/v2/info", {})).status).toBe(405);
   });
 }

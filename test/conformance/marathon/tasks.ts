@@ -1,13 +1,13 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, deployment, idsOf, type MarathonApi, sleeper } from "./api";
 
 export function taskCalls(api: () => MarathonApi): void {
   const id = `${base}/tasks/of-one`;
   const path = `/v2/apps${id}/tasks`;
 
-  test("a task has the fields that load balancers and dashboards read", async () => {
+  it("a task has the fields that load balancers and dashboards read", async () => {
     const portDefinitions = [{ port: 0, name: "a" }, { port: 0 }];
     const [task] = await api().run({ id, ...sleeper, portDefinitions });
     const app = await api().app(id);
@@ -27,7 +27,7 @@ export function taskCalls(api: () => MarathonApi): void {
     expect(task.healthCheckResults).toEqual([]);
   });
 
-  test("GET /v2/tasks lists all, by status and as text", async () => {
+  it("GET /v2/tasks lists all, by status and as text", async () => {
     const own = ({ appId }: Json) => appId === id;
     expect((await api().get("/v2/tasks")).body.tasks.filter(own)).toHaveLength(1);
     expect((await api().get("/v2/tasks?status=running")).body.tasks.filter(own)).toHaveLength(1);
@@ -46,7 +46,7 @@ export function taskCalls(api: () => MarathonApi): void {
     }
   });
 
-  test("DELETE of one task returns it, and it is replaced", async () => {
+  it("DELETE of one task returns it, and it is replaced", async () => {
     const [task] = await api().running(id);
     const { status, body } = await api().call("DELETE", `${path}/${task.id}`);
     expect([status, body.task?.id]).toEqual([200, task.id]);
@@ -57,7 +57,7 @@ export function taskCalls(api: () => MarathonApi): void {
     expect(unknown.body.message).toContain(task.id);
   });
 
-  test("DELETE of an app's tasks kills all, or those on one host", async () => {
+  it("DELETE of an app's tasks kills all, or those on one host", async () => {
     const before = idsOf(await api().run({ id, ...sleeper, instances: 2 }));
     expect((await api().call("DELETE", `${path}?host=no-such-host`)).body).toEqual({ tasks: [] });
     const { status, body } = await api().call("DELETE", path);
@@ -65,7 +65,7 @@ export function taskCalls(api: () => MarathonApi): void {
     await replacement(before, 2);
   });
 
-  test("scale=true reduces the instance count", async () => {
+  it("scale=true reduces the instance count", async () => {
     const [first, second] = await api().running(id);
     const one = await api().call("DELETE", `${path}/${first.id}?scale=true`);
     expect([one.status, one.body]).toEqual([200, deployment]);
@@ -76,7 +76,7 @@ export function taskCalls(api: () => MarathonApi): void {
     expect((await api().app(id)).instances).toBe(0);
   });
 
-  test("POST /v2/tasks/delete kills tasks of several apps, and ignores unknown ids", async () => {
+  it("POST /v2/tasks/delete kills tasks of several apps, and ignores unknown ids", async () => {
     const other = `${base}/tasks/of-two`;
     const [[one], [two]] = await Promise.all([api().run({ id, ...sleeper }), api().run({ id: other, ...sleeper })]);
     const ids = [one.id, two.id, "conformance_none.instance-00000000-0000-1000-8000-000000000000._app.1"];
@@ -89,7 +89,7 @@ export function taskCalls(api: () => MarathonApi): void {
     await api().finished(scaled.body.deploymentId);
   });
 
-  test("scale and wipe cannot be combined", async () => {
+  it("scale and wipe cannot be combined", async () => {
     const { status, body } = await api().call("DELETE", `${path}?scale=true&wipe=true`);
     expect([status, body]).toEqual([400, { message: expect.stringMatching(/scale and wipe/) }]);
     expect((await api().call("POST", "/v2/tasks/delete", { ids: "x" })).status).toBeGreaterThanOrEqual(400);

@@ -1,6 +1,6 @@
 import type { Json } from "@drover/lib/framework/test/call-json";
 import { waitFor } from "@drover/lib/test/wait";
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { base, type MarathonApi, small } from "./api";
 
 /** The Marathon under test must have a Mesos role other than `*`. */
@@ -13,7 +13,7 @@ export function persistentVolumes(api: () => MarathonApi): void {
   };
   const volumeOf = (task: Json): string => task.localVolumes[0].persistenceId;
 
-  test("a task gets its volume, and the app gets residency defaults", async () => {
+  it("a task gets its volume, and the app gets residency defaults", async () => {
     const [task] = await api().run(app);
     expect(task.localVolumes).toMatchObject([
       { containerPath: "data", persistenceId: expect.stringMatching(/^conformance_resident#data#/) },
@@ -25,7 +25,7 @@ export function persistentVolumes(api: () => MarathonApi): void {
     });
   });
 
-  test("a replacement task reuses the volume after a kill or an update", async () => {
+  it("a replacement task reuses the volume after a kill or an update", async () => {
     const [first] = await api().running(app.id);
     await api().call("DELETE", `/v2/apps${app.id}/tasks/${first.id}`);
     const [second] = await another(first.id);
@@ -35,14 +35,14 @@ export function persistentVolumes(api: () => MarathonApi): void {
     expect(volumeOf(third)).toBe(volumeOf(first));
   });
 
-  test("wipe=true destroys the volume", async () => {
+  it("wipe=true destroys the volume", async () => {
     const [task] = await api().running(app.id);
     await api().call("DELETE", `/v2/apps${app.id}/tasks/${task.id}?wipe=true`);
     const [next] = await another(task.id);
     expect(volumeOf(next)).not.toBe(volumeOf(task));
   });
 
-  test("an update cannot change reserved resources", async () => {
+  it("an update cannot change reserved resources", async () => {
     const change = await api().call("PUT", `/v2/apps${app.id}`, { mem: 64 });
     expect([change.status, JSON.stringify(change.body)]).toEqual([
       422,

@@ -1,5 +1,5 @@
 import { waitFor } from "@drover/lib/test/wait";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { valuesOf } from "./dns-client";
 import { startTarget, type Target } from "./target";
 
@@ -34,11 +34,11 @@ describe("mesos-dns", () => {
     return frameworks.flatMap((framework) => framework.tasks ?? []);
   };
 
-  test("does not return NXDOMAIN before it has found a master", () => {
+  it("does not return NXDOMAIN before it has found a master", () => {
     expect([undefined, "SERVFAIL"]).toContain(target.before);
   });
 
-  test("the leader, masters and agents have A and SRV records", async () => {
+  it("the leader, masters and agents have A and SRV records", async () => {
     const [leader] = valuesOf(await target.client.query(name("leader"), "A"));
     expect(leader).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
     expect(valuesOf(await target.client.query(name("master"), "A"))).toContain(leader);
@@ -50,7 +50,7 @@ describe("mesos-dns", () => {
     }
   });
 
-  test("every enumerated task name resolves over UDP and TCP", async () => {
+  it("every enumerated task name resolves over UDP and TCP", async () => {
     const [task] = await tasks();
     const addresses = (task?.records ?? []).filter(({ rtype }) => rtype === "A");
     expect(addresses.length).toBeGreaterThanOrEqual(4);
@@ -69,7 +69,7 @@ describe("mesos-dns", () => {
     }
   });
 
-  test("task names are valid DNS labels, with an id hash and the agent", async () => {
+  it("task names are valid DNS labels, with an id hash and the agent", async () => {
     for (const task of await tasks()) {
       const names = task.records.map((record) => record.name);
       expect(names.every((each) => /^[a-z0-9_.-]+\.$/.test(each))).toBe(true);
@@ -77,7 +77,7 @@ describe("mesos-dns", () => {
     }
   });
 
-  test("the zone has SOA and NS records, and distinguishes NXDOMAIN from NODATA", async () => {
+  it("the zone has SOA and NS records, and distinguishes NXDOMAIN from NODATA", async () => {
     const soa = await target.client.query(target.domain, "SOA");
     expect(soa).toMatchObject({ flag_aa: true, answers: [{ type: "SOA", data: { serial: expect.any(Number) } }] });
     expect((await target.client.query(target.domain, "NS")).answers?.[0]).toMatchObject({ type: "NS" });
@@ -86,7 +86,7 @@ describe("mesos-dns", () => {
     expect(await target.client.query(name("leader"), "AAAA")).toMatchObject({ rcode: "NOERROR", answers: [] });
   });
 
-  test("the HTTP API agrees with DNS", async () => {
+  it("the HTTP API agrees with DNS", async () => {
     const [address] = valuesOf(await target.client.query(name("leader"), "A"));
     const hosts = await get(`/v1/hosts/${name("leader")}`);
     expect(hosts).toContainEqual({ host: `${name("leader")}.`, ip: address });

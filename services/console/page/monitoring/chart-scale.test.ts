@@ -1,7 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, it } from "vitest";
 import { axisTop, formatValue, linePath } from "./chart-scale";
 
-test.each([
+it.each([
   [0, "cores", "0.01 CPUs"],
   [3, "cores", "4 CPUs"],
   [0, "count", "2"],
@@ -13,6 +13,6 @@ test.each([
   expect(formatValue(axisTop(peak, unit), unit)).toBe(label);
 });
 
-test("a line breaks where data is missing, and a single value is a dot", () => {
+it("a line breaks where data is missing, and a single value is a dot", () => {
   expect(linePath([0, 5, null, 10, null], 10)).toBe("M0,100h0L1,50M3,0h0");
 });

@@ -1,5 +1,5 @@
 import type { Exchange } from "@drover/lib/test/azure/arm-api";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { driverApi } from "../../test/azure-api";
 import { endpoint, group, MockAzure } from "../../test/mock-azure";
 import { CloudHttp } from "../http-call";
@@ -18,7 +18,7 @@ afterEach(async () => {
   await cloud.http.close();
 });
 
-test("the driver logs in with the machine's managed identity", async () => {
+it("the driver logs in with the machine's managed identity", async () => {
   // Replaces the address of the metadata service.
   vi.stubEnv("AZURE_POD_IDENTITY_AUTHORITY_HOST", cloud.http.url);
   const args = { url: endpoint, subscription: "s", clientId: "me", httpClient: cloud.httpClient };
@@ -29,7 +29,7 @@ test("the driver logs in with the machine's managed identity", async () => {
   expect(request?.headers.authorization).toBe("Bearer for me");
 });
 
-test("the driver reads its machine from the metadata service", async () => {
+it("the driver reads its machine from the metadata service", async () => {
   expect(await ownMachine(new CloudHttp("slave-000"), `${cloud.http.url}/metadata`)).toEqual({
     id: `${group}/providers/Microsoft.Compute/virtualMachineScaleSets/my_pool/virtualMachines/4`,
     location: "westeurope",
@@ -42,7 +42,7 @@ test("the driver reads its machine from the metadata service", async () => {
 const disk = { location: "westeurope", properties: { creationData: { createOption: "Empty" } } };
 const valid = { method: "PUT", url: `${disks}/a?api-version=2024-03-02`, body: disk, response: { status: 202 } };
 
-test.each<[Partial<Exchange>, string]>([
+it.each<[Partial<Exchange>, string]>([
   [{ url: `${disks}/a/b?api-version=2024-03-02` }, "there is no such operation"],
   [{ url: `${disks}/a?api-version=2020-01-01` }, 'api-version: "2020-01-01" is not 2024-03-02'],
   [{ url: `${valid.url}&force=1` }, "there is no query parameter force"],

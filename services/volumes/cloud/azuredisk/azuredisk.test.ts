@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { rescan } from "../../kernel/rescan";
 import { driverApi, exchangesOf } from "../../test/azure-api";
 import { endpoint, group, MockAzure } from "../../test/mock-azure";
@@ -48,7 +48,7 @@ afterEach(async () => {
   expect(api.problems(exchangesOf(cloud)), "violations of Microsoft's API models").toEqual([]);
 });
 
-test.each([
+it.each([
   ["a virtual machine", virtualMachine],
   ["a scale set member", instance],
 ])("creates, attaches, grows, detaches and deletes a disk on %s", async (_what, id) => {
@@ -76,7 +76,7 @@ test.each([
   expect(await backend.find("pgdata")).toBeUndefined();
 });
 
-test("detaches a disk from the scale set member that the disk names as its holder", async () => {
+it("detaches a disk from the scale set member that the disk names as its holder", async () => {
   const created = await backend.create(spec);
   await on(instance).attach(created);
   const [holder = ""] = (await backend.find("pgdata"))?.attachedTo ?? [];
@@ -84,7 +84,7 @@ test("detaches a disk from the scale set member that the disk names as its holde
   expect(cloud.disks.get("pgdata")?.properties.diskState).toBe("Unattached");
 });
 
-test.each([
+it.each([
   ["zone-redundant by default", "2", undefined, "StandardSSD_ZRS", undefined],
   ["in the machine's zone when its type is zonal", "2", "Premium_LRS", "Premium_LRS", ["2"]],
   ["in no zone when its type is zone-redundant", "2", "Premium_ZRS", "Premium_ZRS", undefined],
@@ -95,7 +95,7 @@ test.each([
   expect([body.sku, body.zones]).toEqual([{ name }, zones]);
 });
 
-test("the format record is stored with the disk, keeps its other tags, and is deleted with it", async () => {
+it("the format record is stored with the disk, keeps its other tags, and is deleted with it", async () => {
   const created = await backend.create(spec);
   expect(created.formatted).toBeUndefined();
   for (const formatted of ["started", "xfs"] as const) {
@@ -106,7 +106,7 @@ test("the format record is stored with the disk, keeps its other tags, and is de
   expect((await backend.create(spec)).formatted).toBeUndefined();
 });
 
-test("reports the last size when the kernel never shows a grown disk", async () => {
+it("reports the last size when the kernel never shows a grown disk", async () => {
   const created = await backend.create(spec);
   await backend.attach(created);
   sizesGb = [];
@@ -115,7 +115,7 @@ test("reports the last size when the kernel never shows a grown disk", async () 
   );
 });
 
-test.each(["rescan", "rescan_controller"])("rescans a disk through %s", async (name) => {
+it.each(["rescan", "rescan_controller"])("rescans a disk through %s", async (name) => {
   const root = mkdtempSync(join(tmpdir(), "sys-"));
   const block = join(root, "sys/class/block/sdc");
   try {
@@ -130,7 +130,7 @@ test.each(["rescan", "rescan_controller"])("rescans a disk through %s", async (n
   }
 });
 
-test("neither deletes nor copies another cluster's snapshot", async () => {
+it("neither deletes nor copies another cluster's snapshot", async () => {
   const created = await backend.create(spec);
   await backend.snapshot(created, "before");
   await expect(backend.snapshot(created, "before")).rejects.toThrow("snapshot before already exists");
@@ -144,21 +144,21 @@ test("neither deletes nor copies another cluster's snapshot", async () => {
   expect(cloud.snapshots.size).toBe(0);
 });
 
-test("disks are listed from all pages", async () => {
+it("disks are listed from all pages", async () => {
   cloud.pageSize = 1;
   await backend.create(spec);
   await backend.create({ ...spec, name: "second" });
   expect((await backend.list()).map(({ name }) => name)).toEqual(["pgdata", "second"]);
 });
 
-test("rejects another cluster's disk by name and omits it from lists", async () => {
+it("rejects another cluster's disk by name and omits it from lists", async () => {
   await backend.create(spec);
   const other = on(virtualMachine, "other");
   await expect(other.find("pgdata")).rejects.toThrow("tag it drover-cluster=other");
   expect(await other.list()).toEqual([]);
 });
 
-test("retries after 409, 429, 5xx and a timeout", async () => {
+it("retries after 409, 429, 5xx and a timeout", async () => {
   const created = await backend.create(spec);
   const body = (code: string) => ({ error: { code, message: "try later" } });
   cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: body("OperationNotAllowed") });
@@ -172,7 +172,7 @@ test("retries after 409, 429, 5xx and a timeout", async () => {
   expect(await backend.attach(created)).toBe("/dev/lun3");
 });
 
-test("a full machine rejects an attach at once, and accepts it after a detach", async () => {
+it("a full machine rejects an attach at once, and accepts it after a detach", async () => {
   cloud.maxDataDisks = 1;
   const [first, second] = [await backend.create(spec), await backend.create({ ...spec, name: "second" })];
   await backend.attach(first);
@@ -182,7 +182,7 @@ test("a full machine rejects an attach at once, and accepts it after a detach", 
   expect(await backend.attach(second)).toBe("/dev/lun3");
 });
 
-test("a change that is retried after 409 does not hold up the machine's other changes", async () => {
+it("a change that is retried after 409 does not hold up the machine's other changes", async () => {
   const [first, second] = [await backend.create(spec), await backend.create({ ...spec, name: "second" })];
   for (const volume of [first, second]) await backend.attach(volume);
   cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: { error: { code: "Conflict", message: "busy" } } });
@@ -193,7 +193,7 @@ test("a change that is retried after 409 does not hold up the machine's other ch
   );
 });
 
-test("a detach is not repeated after a 409 that reports a forced one", async () => {
+it("a detach is not repeated after a 409 that reports a forced one", async () => {
   const created = await backend.create(spec);
   const error = { code: "DataDisksForceDetached", message: "disks were detached by force" };
   cloud.http.fault(/attachDetachDataDisks$/, { status: 409, body: { error } });
@@ -201,14 +201,14 @@ test("a detach is not repeated after a 409 that reports a forced one", async () 
   expect(cloud.http.count(/attachDetachDataDisks$/)).toBe(1);
 });
 
-test("a failed attach is removed from the machine's model", async () => {
+it("a failed attach is removed from the machine's model", async () => {
   const created = await backend.create(spec);
   cloud.attachFailure = { code: "DiskProcessingError", message: "try later" };
   await expect(backend.attach(created)).rejects.toThrow(/attach to .*DiskProcessingError/);
   expect(cloud.machines.get(backend.server)?.size).toBe(0);
 });
 
-test("attaches a disk again when a failed attach could not be removed from the model", async () => {
+it("attaches a disk again when a failed attach could not be removed from the model", async () => {
   const created = await backend.create(spec);
   cloud.attachFailure = { code: "DiskProcessingError", message: "try later" };
   cloud.failure = { code: "InternalOperationError", message: "try later" };
@@ -219,7 +219,7 @@ test("attaches a disk again when a failed attach could not be removed from the m
   expect(await backend.list()).toMatchObject([{ attachedTo: [backend.server] }]);
 });
 
-test("copies a snapshot of a Premium SSD v2 once its background copy has finished, with the same sector size", async () => {
+it("copies a snapshot of a Premium SSD v2 once its background copy has finished, with the same sector size", async () => {
   const created = await backend.create({ ...spec, type: "PremiumV2_LRS" });
   await backend.snapshot(created, "before");
   // The file system is frozen until the call returns.
@@ -227,7 +227,7 @@ test("copies a snapshot of a Premium SSD v2 once its background copy has finishe
   expect(await backend.create({ ...spec, name: "copy", snapshot: "before" })).toMatchObject({ type: "PremiumV2_LRS" });
 });
 
-test("updates a member's list of disks where the subscription cannot attach and detach single ones", async () => {
+it("updates a member's list of disks where the subscription cannot attach and detach single ones", async () => {
   cloud.hasAttachDetach = false;
   backend = on(instance);
   const [first, second] = [await backend.create(spec), await backend.create({ ...spec, name: "second" })];
@@ -240,7 +240,7 @@ test("updates a member's list of disks where the subscription cannot attach and 
   expect(await backend.list()).toMatchObject([{ attachedTo: [backend.server] }, { attachedTo: [] }]);
 });
 
-test("reports a failed operation with its reason and request id", async () => {
+it("reports a failed operation with its reason and request id", async () => {
   const created = await backend.create(spec);
   await backend.attach(created);
   cloud.failure = { code: "DiskProcessingError", message: "try later" };
@@ -249,7 +249,7 @@ test("reports a failed operation with its reason and request id", async () => {
   );
 });
 
-test("does not take a disk that is attached to another machine", async () => {
+it("does not take a disk that is attached to another machine", async () => {
   const created = await backend.create(spec);
   await on(instance).attach(created);
   await expect(backend.attach(created)).rejects.toThrow(
@@ -257,7 +257,7 @@ test("does not take a disk that is attached to another machine", async () => {
   );
 });
 
-test.each([
+it.each([
   ["without force from a machine that responds", 200, [undefined]],
   ["by force from a machine that does not", Number.POSITIVE_INFINITY, [undefined, "ForceDetach"]],
 ])("takes a disk %s", async (_what, seconds, options) => {
@@ -270,7 +270,7 @@ test.each([
   expect(await backend.attach(created)).toBe("/dev/lun3");
 });
 
-test.each([
+it.each([
   ["times out", undefined],
   ["is rejected", 400],
   ["is to be retried", 409],
@@ -289,7 +289,7 @@ test.each([
   expect(await backend.list()).toMatchObject([{ attachedTo: [old.server] }]);
 });
 
-test("a deleted machine counts as detached", async () => {
+it("a deleted machine counts as detached", async () => {
   const created = await backend.create(spec);
   await backend.forceDetach(
     created,
@@ -299,7 +299,7 @@ test("a deleted machine counts as detached", async () => {
   expect(cloud.http.count(/gone\/attachDetachDataDisks$/)).toBe(1);
 });
 
-test("waits for the disk of a scale set member that is being deleted", async () => {
+it("waits for the disk of a scale set member that is being deleted", async () => {
   const created = await backend.create(spec);
   const old = on(instance);
   await old.attach(created);
@@ -312,7 +312,7 @@ test("waits for the disk of a scale set member that is being deleted", async () 
   expect(cloud.http.count(/^GET .*disks/)).toBe(reads + 2);
 });
 
-test("a detach that a forced one has overtaken succeeds only if the disk is free", async () => {
+it("a detach that a forced one has overtaken succeeds only if the disk is free", async () => {
   const created = await backend.create(spec);
   await backend.attach(created);
   cloud.failure = { code: "DataDisksForceDetached", message: "disks were detached by force" };
@@ -322,7 +322,7 @@ test("a detach that a forced one has overtaken succeeds only if the disk is free
   expect(await backend.list()).toMatchObject([{ attachedTo: [] }]);
 });
 
-test("an error names the volume, slave, call, status and request id", async () => {
+it("an error names the volume, slave, call, status and request id", async () => {
   const created = await backend.create(spec);
   await on(instance).attach(created);
   await expect(backend.remove(created)).rejects.toThrow(

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MockOpenStack } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp, defaultTimings } from "../http-call";
@@ -28,7 +28,7 @@ beforeEach(async () => {
 });
 afterEach(() => cloud.http.close());
 
-test("creates, attaches, grows, detaches and deletes a volume", async () => {
+it("creates, attaches, grows, detaches and deletes a volume", async () => {
   const created = await backend.create(spec);
   expect(created).toMatchObject({
     name: "pgdata",
@@ -51,7 +51,7 @@ test("creates, attaches, grows, detaches and deletes a volume", async () => {
   expect(cloud.tokens).toBe(1);
 });
 
-test("the format record is stored with the volume, keeps its other metadata, and is deleted with it", async () => {
+it("the format record is stored with the volume, keeps its other metadata, and is deleted with it", async () => {
   const created = await backend.create(spec);
   expect(created.formatted).toBeUndefined();
   for (const formatted of ["started", "xfs"] as const) {
@@ -62,7 +62,7 @@ test("the format record is stored with the volume, keeps its other metadata, and
   expect((await backend.create(spec)).formatted).toBeUndefined();
 });
 
-test("ignores other clusters' volumes, and rejects a duplicate name", async () => {
+it("ignores other clusters' volumes, and rejects a duplicate name", async () => {
   const created = await backend.create(spec);
   const twin = cloud.volumes.get(created.id);
   if (!twin) throw new Error("no volume");
@@ -72,7 +72,7 @@ test("ignores other clusters' volumes, and rejects a duplicate name", async () =
   await expect(backend.find("pgdata")).rejects.toThrow("two volumes have this name");
 });
 
-test("neither deletes nor copies another cluster's snapshot, on any page", async () => {
+it("neither deletes nor copies another cluster's snapshot, on any page", async () => {
   const created = await backend.create(spec);
   cloud.pageSize = 1;
   const foreign = { id: "foreign", name: "before", status: "available", volume_id: "theirs", size: 1, metadata: {} };
@@ -93,7 +93,7 @@ test("neither deletes nor copies another cluster's snapshot, on any page", async
   expect([...cloud.snapshots.keys()]).toEqual(["foreign"]);
 });
 
-test("retries after 429, 5xx and a timeout, and renews a revoked token", async () => {
+it("retries after 429, 5xx and a timeout, and renews a revoked token", async () => {
   cloud.http.fault(/^POST .*volumes$/, { status: 429, headers: { "Retry-After": "0" }, body: {} });
   cloud.http.fault(/^GET .*volumes/, { status: 500, body: {} });
   cloud.http.fault(/^GET .*volumes/, "hang");
@@ -102,7 +102,7 @@ test("retries after 429, 5xx and a timeout, and renews a revoked token", async (
   expect(await backend.find("pgdata")).toEqual(created);
 });
 
-test("an error names the volume, slave, call, status and request id", async () => {
+it("an error names the volume, slave, call, status and request id", async () => {
   await expect(backend.create({ ...spec, type: "none" })).rejects.toThrow(
     /^volume pgdata, slave slave-000: POST volume \/volumes returned HTTP 404, request req-7: .*type with name none/,
   );
@@ -115,14 +115,14 @@ test("an error names the volume, slave, call, status and request id", async () =
   expect(cloud.volumes.size).toBe(0);
 });
 
-test("deletes a new volume that fails or lacks the requested encryption", async () => {
+it("deletes a new volume that fails or lacks the requested encryption", async () => {
   await expect(backend.create({ ...spec, type: "broken" })).rejects.toThrow("is in state error");
   await expect(backend.create({ ...spec, encrypted: true })).rejects.toThrow("volumes of usual are not encrypted");
   await backend.create({ ...spec, name: "safe", type: "luks", encrypted: true });
   expect(await backend.find("pgdata")).toBeUndefined();
 });
 
-test("copies and deletes a large volume and its snapshot, which takes hours", async () => {
+it("copies and deletes a large volume and its snapshot, which takes hours", async () => {
   const large = { ...spec, sizeGb: 500 };
   const created = await backend.create(large);
   await backend.snapshot(created, "before");
@@ -133,25 +133,25 @@ test("copies and deletes a large volume and its snapshot, which takes hours", as
   expect([cloud.volumes.size, cloud.snapshots.size]).toEqual([0, 0]);
 });
 
-test("reports the timeout of a volume that is still being created, which Cinder cannot delete", async () => {
+it("reports the timeout of a volume that is still being created, which Cinder cannot delete", async () => {
   cloud.seconds.create = Number.POSITIVE_INFINITY;
   await expect(backend.create(spec)).rejects.toThrow(/not so after 300000 ms; last seen: status creating/);
 });
 
-test("reports a snapshot that Cinder has kept", async () => {
+it("reports a snapshot that Cinder has kept", async () => {
   await backend.snapshot(await backend.create(spec), "before");
   cloud.keepsSnapshots = true;
   await expect(backend.removeSnapshot("before")).rejects.toThrow("remove the volumes that were created from it");
 });
 
-test("reports an attachment that Nova has undone", async () => {
+it("reports an attachment that Nova has undone", async () => {
   cloud.hasFreePort = false;
   await expect(backend.attach(await backend.create(spec))).rejects.toThrow(
     /openstack server event list server-b.*hw_disk_bus=scsi/,
   );
 });
 
-test("reports the last status when an attachment times out", async () => {
+it("reports the last status when an attachment times out", async () => {
   const created = await backend.create(spec);
   cloud.seconds.attach = Number.POSITIVE_INFINITY;
   await expect(backend.attach(created)).rejects.toThrow(
@@ -159,7 +159,7 @@ test("reports the last status when an attachment times out", async () => {
   );
 });
 
-test("reports a conflict when attaching", async () => {
+it("reports a conflict when attaching", async () => {
   const created = await backend.create(spec);
   cloud.http.fault(/^POST .*os-volume_attachments/, {
     status: 409,
@@ -168,7 +168,7 @@ test("reports a conflict when attaching", async () => {
   await expect(backend.attach(created)).rejects.toThrow("returned HTTP 409");
 });
 
-test.each([
+it.each([
   ["deleted", undefined],
   ["unresponsive", false],
 ])("force-detaches from a server that is %s", async (_what, letsGo) => {
@@ -188,7 +188,7 @@ test.each([
   expect(await backend.attach(created)).toContain("virtio-");
 });
 
-test("uses no force if the lease was lost during the normal detach", async () => {
+it("uses no force if the lease was lost during the normal detach", async () => {
   const created = await backend.create(spec);
   const volume = cloud.volumes.get(created.id);
   if (!volume) throw new Error("no volume");
@@ -203,7 +203,7 @@ test("uses no force if the lease was lost during the normal detach", async () =>
   expect(await backend.find("pgdata")).toMatchObject({ attachedTo: ["server-a"] });
 });
 
-test("advises deleting a server on a dead hypervisor to free its volume", async () => {
+it("advises deleting a server on a dead hypervisor to free its volume", async () => {
   const created = await backend.create(spec);
   const volume = cloud.volumes.get(created.id);
   if (!volume) throw new Error("no volume");
@@ -214,7 +214,7 @@ test("advises deleting a server on a dead hypervisor to free its volume", async 
   await expect(backend.forceDetach(created, "server-a", leaseHeld)).rejects.toThrow("openstack server delete server-a");
 });
 
-test("finds a disk by its serial number, in udev's links or in sysfs", async () => {
+it("finds a disk by its serial number, in udev's links or in sysfs", async () => {
   const root = mkdtempSync(join(tmpdir(), "disks-"));
   try {
     for (const folder of ["dev/disk/by-id", "sys/block/vdb", "sys/block/vdc"])
@@ -237,7 +237,7 @@ test("finds a disk by its serial number, in udev's links or in sysfs", async () 
   }
 });
 
-test("reads the server id from the firmware when there is no metadata service", async () => {
+it("reads the server id from the firmware when there is no metadata service", async () => {
   const root = mkdtempSync(join(tmpdir(), "firmware-"));
   const http = new CloudHttp("slave-000", { responseTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 1 });
   const ask = () => ownServerId(http, `${cloud.http.url}/v3/auth/tokens`, root);
@@ -255,7 +255,7 @@ test("reads the server id from the firmware when there is no metadata service", 
   }
 });
 
-test("uses the environment's volume type by default", async () => {
+it("uses the environment's volume type by default", async () => {
   expect((await backend.create(spec)).type).toBe("usual");
   expect((await backend.create({ ...spec, name: "other", type: "fast" })).type).toBe("fast");
 });
