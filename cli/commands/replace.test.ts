@@ -1,64 +1,60 @@
-import { rmSync } from "node:fs";
-import { SshConnection } from "@drover/lib/ssh/connection";
-import { Command } from "commander";
-import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { persistentVolumesOn } from "../cluster/slave-volumes";
-import { stateDir } from "../host/paths";
-import { exportState } from "../pulumi/deployment";
-import { forgetReplacement, machineToReplace } from "../pulumi/replacement";
-import type { State, StateResource } from "../pulumi/state";
+import { beforeEach, expect, it, vi } from "vitest";
+import { eraseMarkerFile } from "../../operations/quorum/stores";
+import { machineToReplace } from "../pulumi/replacement";
+import type { PendingOperation, StateResource } from "../pulumi/state";
+import { MockProject } from "../test/mock-project";
+import { runCommand } from "../test/run-command";
 import { addReplace } from "./replace";
 import { up } from "./up";
 
-vi.mock("../host/paths", async (original) => ({
-  ...(await original<object>()),
-  stateDir: (await import("node:fs")).mkdtempSync(`${(await import("node:os")).tmpdir()}/replace-`),
-}));
+vi.mock("@drover/lib/roots", async (original) => {
+  const [{ mkdtempSync }, { tmpdir }] = await Promise.all([import("node:fs"), import("node:os")]);
+  vi.stubEnv("DROVER_STATE_DIR", undefined);
+  return { ...(await original<object>()), projectRoot: mkdtempSync(`${tmpdir()}/drover-replace-`) };
+});
+vi.mock("node:crypto", async (original) => (await import("../test/fast-keys")).withFastKeys(await original()));
+// The update needs Pulumi and Docker, and the quorum check a ZooKeeper.
 vi.mock("./up", async (original) => ({ ...(await original<object>()), up: vi.fn() }));
-vi.mock("../cluster/slave-volumes");
-vi.mock("../terminal/progress");
-vi.mock("../cluster/ssh-targets", () => ({ sshTarget: () => ({}) }));
-vi.mock("../../components/storage/gluster-options");
-vi.mock("../pulumi/stack", () => ({
-  environments: () => ["ci"],
-  stackEnvironment: () => ({ policy: { deleteData: [] } }),
-}));
-vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
-vi.mock("../cluster/outputs", () => ({
-  runningOutputs: async () => ({
-    machines: [
-      { hostname: "ops110", role: "core", instance: "old" },
-      { hostname: "slave-000", role: "slave" },
-    ],
-  }),
-}));
 vi.mock("../../operations/quorum/stability", () => ({ waitUntilStable: async () => {} }));
 
 const machine = { urn: "::ops110", type: "docker:index/container:Container", id: "old" };
 const guard = { urn: "::quorum-ops110", type: "drover:index:QuorumGuard", id: "quorum-ops110" };
-const stateOf = (...resources: StateResource[]): State => ({ deployment: { resources } });
 
+let project: MockProject;
 let isMarked: boolean;
-beforeEach(() => {
+
+beforeEach(async () => {
+  project = await MockProject.start();
+  project.writeFile({ slaves: 2 });
+  project.writeState(2, [machine, guard]);
+  project.startAgents(2);
   isMarked = false;
-  forgetReplacement("ci");
-  vi.mocked(exportState).mockResolvedValue(stateOf(machine, guard));
-  const exec = async (command: string) => {
+  project.exec = (command) => {
+    if (!command.includes(eraseMarkerFile)) return "";
     const before = isMarked;
     isMarked = command.includes("touch");
     return before ? "removed" : "";
   };
-  vi.spyOn(SshConnection, "connect").mockResolvedValue({ exec, close() {} } as unknown as SshConnection);
+  vi.mocked(up).mockReset().mockResolvedValue(0);
 });
-afterAll(() => rmSync(stateDir, { recursive: true }));
+
+const replace = (...args: string[]) => runCommand(addReplace, ...args, "-e", "ci", "--yes");
+
+const pendingWork = () => ({
+  isRequested: machineToReplace("ci", { deployment: { resources: [machine] } }) !== undefined,
+  isMarked,
+});
 
 /** Runs `replace` with this update, and returns what remains for the next update. */
 async function leftBy(update: () => Promise<number>) {
-  vi.mocked(up).mockImplementation(update);
-  const drover = new Command();
-  addReplace(drover);
-  await drover.parseAsync(["replace", "ops110", "-e", "ci", "--yes"], { from: "user" }).catch(() => {});
-  return { isRequested: machineToReplace("ci", stateOf(machine)) !== undefined, isMarked };
+  let duringUpdate: object | undefined;
+  vi.mocked(up).mockImplementation(() => {
+    duringUpdate = pendingWork();
+    return update();
+  });
+  expect(await replace("ops110")).toMatchObject({ code: 1 });
+  expect(duringUpdate).toEqual({ isRequested: true, isMarked: true });
+  return pendingWork();
 }
 
 it.each([
@@ -68,15 +64,12 @@ it.each([
   expect(await leftBy(update)).toEqual({ isRequested: false, isMarked: false });
 });
 
-it.each([
-  ["was deleted", stateOf(machine, { ...guard, pendingReplacement: true })],
-  [
-    "was being deleted",
-    { deployment: { resources: [machine, guard], pending_operations: [{ type: "deleting", resource: guard }] } },
-  ],
-])("keeps both when the machine's guard %s, even after a rejected second attempt", async (_, state) => {
+it.each<[string, StateResource, PendingOperation[]]>([
+  ["was deleted", { ...guard, pendingReplacement: true }, []],
+  ["was being deleted", guard, [{ type: "deleting", resource: guard }]],
+])("keeps both when the machine's guard %s, even after a rejected second attempt", async (_, recorded, pending) => {
   const begin = async () => {
-    vi.mocked(exportState).mockResolvedValue(state);
+    project.writeState(2, [machine, recorded], pending);
     return 1;
   };
   expect(await leftBy(begin)).toEqual({ isRequested: true, isMarked: true });
@@ -86,19 +79,12 @@ it.each([
 const named = ["--delete-data", "slave:slave-000"];
 
 it.each([
-  ["does not permit deleting volumes that can move", undefined, [], [[]]],
-  ["changes nothing when they cannot move", "no room", [], []],
-  ["deletes the volumes of a named slave", undefined, named, [["slave:slave-000"]]],
-])("the replacement of a slave %s", async (_, obstacle, args, permissions) => {
-  vi.mocked(persistentVolumesOn).mockResolvedValue({
-    volumes: [{ id: "db#data#1", app: "/db", path: "data" }],
-    obstacle,
-  });
-  vi.mocked(up).mockReset().mockResolvedValue(0);
-  const drover = new Command();
-  addReplace(drover);
-  await drover.parseAsync(["replace", "slave-000", "-e", "ci", "--yes", ...args], { from: "user" });
+  ["does not permit deleting volumes that can move", 2, [], [[]], 0, "moves to another slave"],
+  ["changes nothing when they cannot move", 0.5, [], [], 2, "no other slave has enough free CPUs"],
+  ["deletes the volumes of a named slave", 2, named, [["slave:slave-000"]], 0, "(db#data#1) is deleted"],
+])("the replacement of a slave %s", async (_, freeCpus, args, permissions, code, message) => {
+  Object.assign(project.agents[0] ?? {}, { volume: "db#data#1" });
+  Object.assign(project.agents[1] ?? {}, { freeCpus });
+  expect(await replace("slave-000", ...args)).toMatchObject({ code, stderr: expect.stringContaining(message) });
   expect(vi.mocked(up).mock.calls.map(([, options]) => options.deleteData)).toEqual(permissions);
-  expect(process.exitCode).toBe(obstacle ? 2 : 0);
-  process.exitCode = 0;
 });

@@ -8,6 +8,7 @@ import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from "
 import { imageFolders } from "../../components/apps/app-images";
 import { blockVolumesOf } from "../../components/apps/app-settings";
 import { declaredApps } from "../../components/apps/declared-apps";
+import { sealingKeyOf } from "../../operations/rotation/sealing-key";
 import { newSalt } from "../../stacks/state-key";
 import { addDeploy } from "../commands/deploy";
 import { addInstall } from "../commands/install";
@@ -20,7 +21,7 @@ import { localBackendUrl } from "../pulumi/backend";
 import { exportState } from "../pulumi/deployment";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { keepKeysOfBackup, keepKeysOfProjectFiles, keepSealingKeys, keptSealingKeys } from "../secrets/sealing-keys";
-import { SimulatedCluster, secretsKey } from "../test/simulated-cluster";
+import { SimulatedCluster } from "../test/simulated-cluster";
 import { BlockStorage } from "../volumes/block-storage";
 import { variablesOf } from "./secrets";
 import { serviceFolders } from "./service";
@@ -49,10 +50,7 @@ vi.mock("../apps/push", () => ({
     return imageOf(basename(folder));
   },
 }));
-vi.mock("../apps/example-images", () => ({ provideExamples: async () => {} }));
-vi.mock("./has-cluster", () => ({ hasCluster: async () => true }));
 vi.mock("node:crypto", async (original) => (await import("../test/fast-keys")).withFastKeys(await original()));
-vi.mock("../../operations/rotation/sealing-key", () => ({ sealingKeyOf: ({ caKey }: { caKey: string }) => caKey }));
 vi.mock("../restore/used-volumes", () => ({
   usedBlockVolumes: async (_: unknown, names: string[]) => names.filter((name) => !emptyVolumes.includes(name)),
 }));
@@ -69,6 +67,8 @@ async function tick(): Promise<void> {
   for (const task of mesos.inState("TASK_KILLING")) mesos.update(task, "TASK_KILLED");
   await cluster.marathon.advance(1);
 }
+
+const secretsKey = sealingKeyOf({ caKey: "first CA" });
 
 /** The sealing key of a cluster that is gone. */
 const oldKey = "0d".repeat(32);
@@ -111,9 +111,12 @@ function writeShop(install = "spread: db\nsecrets: { TOKEN: generate }\nconnect:
   write("apps/shop/install.yaml", install);
 }
 
-/** A state in which the cluster's sealing key is `key`. */
-function writeState(key: string): void {
-  const resources = [{ urn: "identity", type: "drover:index:Identity", outputs: { generations: [{ caKey: key }] } }];
+/** The state of a running cluster, whose sealing key is derived from `caKey`. */
+function writeState(caKey: string): void {
+  const resources = [
+    { urn: "stack", type: "pulumi:pulumi:Stack", outputs: { ssh: {}, machines: [] } },
+    { urn: "identity", type: "drover:index:Identity", outputs: { generations: [{ caKey }] } },
+  ];
   const latest = { secrets_providers: { type: "passphrase", state: { salt: newSalt(pulumiContext()) } }, resources };
   write("Pulumi.yaml", "name: drover\n");
   write(".drover/bin/pulumi", "");
@@ -121,9 +124,9 @@ function writeState(key: string): void {
   write(".drover/backend/.pulumi/stacks/drover/local.json", { version: 3, checkpoint: { latest } });
 }
 
-async function startCluster(key: string): Promise<void> {
-  writeState(key);
-  cluster = await SimulatedCluster.start(key);
+async function startCluster(caKey: string): Promise<void> {
+  writeState(caKey);
+  cluster = await SimulatedCluster.start(sealingKeyOf({ caKey }));
   Object.assign(cluster.api, { name: "local" });
   const request = cluster.api.request.bind(cluster.api);
   vi.spyOn(cluster.api, "request").mockImplementation(async (...args) =>
@@ -141,7 +144,7 @@ beforeEach(async () => {
   write("stacks/Pulumi.local.yaml", local);
   writeShop();
   [volumes, emptyVolumes] = [[], []];
-  await startCluster(secretsKey);
+  await startCluster("first CA");
 });
 afterAll(() => rmSync(projectRoot, { recursive: true }));
 
@@ -328,8 +331,8 @@ describe("uninstall", () => {
     volumes = ["pgdata"];
     const token = unseal(secretsKey, String((await app("shop/web")).env.TOKEN));
     const printed = [...(await uninstall("shop")).stderr.matchAll(/--set '?([^'\s]+)/g)];
-    const newKey = "4e".repeat(32);
-    await startCluster(newKey);
+    const newKey = sealingKeyOf({ caKey: "second CA" });
+    await startCluster("second CA");
     expect(await install("shop", ...printed.flatMap(([, each = ""]) => ["--set", each]))).toMatchObject({ code: 0 });
     expect(unseal(newKey, String((await app("shop/web")).env.TOKEN))).toBe(token);
   });
