@@ -90,13 +90,6 @@ export function dropEncryptionSalt(stack: string): void {
   if (kept !== text) writeFileSync(file, kept);
 }
 
-/** Creates the stack unless it exists. */
-export async function initStack(stack: string): Promise<void> {
-  if (await stackExists(stack)) return;
-  dropEncryptionSalt(stack);
-  await pulumi(["stack", "init", stack]);
-}
-
 /** The main cluster's outputs, including secrets. */
 export async function outputs(stack: string): Promise<Outputs> {
   const args = ["stack", "export", "--show-secrets", "-s", stack];

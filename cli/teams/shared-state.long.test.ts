@@ -14,7 +14,8 @@ import { createStack, loadStack } from "../pulumi/load-stack";
 import { withStackLock } from "../pulumi/lock";
 import { forgetReplacement, machineToReplace, requestReplacement } from "../pulumi/replacement";
 import { deleteRecords } from "../pulumi/shared-records";
-import { initStack, listStacks, pulumi } from "../pulumi/stack";
+import { listStacks, pulumi } from "../pulumi/stack";
+import { initStack } from "../test/init-stack";
 import { backends, type TestBackend } from "./test/backends";
 
 // The real Pulumi CLI and real servers, in a project of its own. The tests build on each other.

@@ -9,9 +9,10 @@ import { up } from "../../cli/commands/up";
 import { backendDir, packageRoot, root, stateDir } from "../../cli/host/paths";
 import { exportState } from "../../cli/pulumi/deployment";
 import { backendUrl } from "../../cli/pulumi/pulumi-env";
-import { initStack, stackExists } from "../../cli/pulumi/stack";
+import { stackExists } from "../../cli/pulumi/stack";
 import { nameOf, resourcesIn } from "../../cli/pulumi/state";
 import { runUpdate } from "../../cli/pulumi/update";
+import { initStack } from "../../cli/test/init-stack";
 import { serveBucket } from "./support/s3-mock";
 
 // The commands run with the real Pulumi CLI in an empty project. Docker, the set-up and the update itself are mocks.

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { edgePort, mesosAgentPort, volumesPort } from "@drover/lib/ports";
 import { expect, it } from "vitest";
-import { openPorts, rowOf } from "../../templates/firewall/open-ports";
+import { openPorts } from "../../templates/firewall/open-ports";
+import { rowOf } from "../../templates/firewall/test/port-rows";
 import { build, containers, shipped } from "./program";
 
 it("the table of open ports lists each service at its health check's port", async () => {

@@ -1,6 +1,7 @@
 import { virtualPort } from "@drover/lib/ports";
 import type { Outputs } from "../../../cli/pulumi/state";
-import { needsMonitoring, openPorts, rowOf } from "../../../templates/firewall/open-ports";
+import { openPorts } from "../../../templates/firewall/open-ports";
+import { needsMonitoring, rowOf } from "../../../templates/firewall/test/port-rows";
 import { onMachine } from "./machine";
 import { ensure, until } from "./until";
 

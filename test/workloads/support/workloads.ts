@@ -1,5 +1,6 @@
-import { initStack, outputs } from "../../../cli/pulumi/stack";
+import { outputs } from "../../../cli/pulumi/stack";
 import type { Outputs } from "../../../cli/pulumi/state";
+import { initStack } from "../../../cli/test/init-stack";
 import { pulumi, run, succeeded } from "../../cluster/support/cli";
 import { docker } from "../../cluster/support/engine";
 import { PublicEndpoint } from "../../cluster/support/public-endpoint";
