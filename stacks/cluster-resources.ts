@@ -64,7 +64,7 @@ export function configOf(args: Readonly<Record<string, unknown>>): StackConfig {
   return Object.fromEntries(given.map(([key, value]) => [`drover:${key}`, JSON.stringify(value)]));
 }
 
-interface Recorded {
+export interface Recorded {
   urn: string;
   type: string;
   inputs?: Record<string, unknown>;

@@ -1,11 +1,10 @@
 import { moveApps, tasksOn } from "@drover/lib/drain/tasks";
 import type { Member } from "@drover/lib/http/tunnel";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
-import { MesosOperator } from "@drover/lib/mesos/operator";
+import { type AgentEntry, MesosOperator } from "@drover/lib/mesos/operator";
 import { poll } from "@drover/lib/poll";
 import { describeVolume, readVolumeInventory, volumesOnSlave } from "@drover/lib/volumes/persistent-inventory";
 import {
-  type AgentEntry,
   describeReasons,
   residentWorkloads,
   strandedWorkloads,

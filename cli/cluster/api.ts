@@ -1,7 +1,8 @@
 import type { IncomingMessage } from "node:http";
+import { readText } from "@drover/lib/http/client";
 import type { Dial } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
-import { type ConnectionOptions, exchange, open, readText, type TextResponse } from "@drover/lib/marathon/connection";
+import { type ConnectionOptions, exchange, open, type TextResponse } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";
 import type { MesosRole } from "@drover/lib/verdict/verdict";
 

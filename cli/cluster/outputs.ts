@@ -12,9 +12,7 @@ import { setUpPulumi } from "../setup";
 
 /** The outputs of a running cluster. @throws Error that says what to run when there is none */
 export async function runningOutputs(stack: string): Promise<Outputs> {
-  // A fresh checkout can operate a cluster whose state is shared.
-  if (!existsSync(binDir) && isBackendShared()) await setUpPulumi();
-  const [state] = existsSync(binDir) ? await Promise.all([tryExportState(stack), trySyncRecords(stack)]) : [];
+  const [state] = (await hasPulumi()) ? await Promise.all([tryExportState(stack), trySyncRecords(stack)]) : [];
   // A user who has logged in must not be told to create a cluster that exists.
   if (!state && savedLogin(stack)) {
     throw new Error(
@@ -29,4 +27,16 @@ export async function runningOutputs(stack: string): Promise<Outputs> {
   const outputs = outputsIn(state);
   if (!outputs.ssh) throw new Error(`${stack} is only partly created. Finish it with: drover up ${stack}`);
   return outputs;
+}
+
+/** Whether `up` has created an environment's cluster. */
+export async function hasCluster(stack: string): Promise<boolean> {
+  const state = (await hasPulumi()) ? await tryExportState(stack) : undefined;
+  return Boolean(state && outputsIn(state).ssh);
+}
+
+/** Sets Pulumi up in a fresh checkout, which can operate a cluster whose state is shared. */
+async function hasPulumi(): Promise<boolean> {
+  if (!existsSync(binDir) && isBackendShared()) await setUpPulumi();
+  return existsSync(binDir);
 }

@@ -1,6 +1,6 @@
 import type { Member } from "@drover/lib/http/tunnel";
 import type { App } from "@drover/lib/marathon/types";
-import { MesosOperator } from "@drover/lib/mesos/operator";
+import { type AgentEntry, MesosOperator } from "@drover/lib/mesos/operator";
 import { withMarathon } from "@drover/lib/remote/marathon";
 import {
   type PersistentVolume,
@@ -11,7 +11,7 @@ import {
 } from "@drover/lib/volumes/persistent-inventory";
 import { deletesMembers, poolOf } from "../../operations/drain/scale-set-change";
 import { howToLeavePool } from "../../operations/drain/volume-guard";
-import { type AgentEntry, residentWorkloads, strandedWorkloads } from "../../operations/placement/relocation";
+import { residentWorkloads, strandedWorkloads } from "../../operations/placement/relocation";
 import { obstacleToMoving } from "../../operations/volumes/evacuate";
 import { noRoom } from "../../operations/volumes/move";
 import type { DataName } from "../../stacks/delete-data";

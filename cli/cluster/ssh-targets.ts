@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { readyTimeout } from "@drover/lib/ready-timeout";
 import type { SshTarget } from "@drover/lib/ssh/connection";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
-import { hostKeyAlias, knownHosts } from "../../components/machines/ssh-options";
+import { knownHosts } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
 import { stackEnvironment } from "../pulumi/stack";
 import type { Outputs } from "../pulumi/state";

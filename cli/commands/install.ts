@@ -2,11 +2,11 @@ import { type Command, InvalidArgumentError } from "commander";
 import type { Settings } from "../../components/apps/app-settings";
 import { readInstallFile } from "../../components/apps/install-file";
 import { withCluster } from "../cluster/cluster";
+import { hasCluster } from "../cluster/outputs";
 import { environmentOption, examples, needsNoEnvironmentIf, timeoutOption } from "../command-line";
 import { settingsToDeclare } from "../install/current-settings";
 import { type Declaration, declareServices } from "../install/declare";
 import { confirmReplacement } from "../install/existing";
-import { hasCluster } from "../install/has-cluster";
 import { installService, isInstalled } from "../install/install";
 import { assertUndeclared, declaringKeys } from "../install/installed";
 import {

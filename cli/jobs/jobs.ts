@@ -1,10 +1,10 @@
 import { ChronosClient } from "@drover/lib/chronos/client";
 import { type JobStatus, type RunStatus, stateOf } from "@drover/lib/chronos/job-status";
+import { formatDuration } from "@drover/lib/duration";
 import { exitMessage, shortMessage } from "@drover/lib/verdict/reasons";
 import { type Verdict, verdictOf } from "@drover/lib/verdict/verdict";
 import { jobSummaries, notFound } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
-import { formatDuration } from "../terminal/format";
 
 /** An entry of `drover jobs --json`. */
 export interface Job {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { pipeline, type Readable, Transform } from "node:stream";
+import type { Readable } from "node:stream";
 import { assertFits, writableFolder } from "@drover/lib/backup/block-volumes";
 import {
   type Archive,
@@ -8,9 +8,9 @@ import {
   type SavedBlockVolume,
   type SavedPersistentVolume,
 } from "@drover/lib/backup/contents";
-import { formatBytes } from "@drover/lib/backup/format-bytes";
 import { copyTimeoutMs, type MachineAccess, runScript } from "@drover/lib/backup/machine-access";
 import { containerPathOf, describePersistent, persistentFolder } from "@drover/lib/backup/persistent-volumes";
+import { counted, withProgress } from "@drover/lib/backup/progress";
 import { failWithErrors, NeedsTar, type ResticJob } from "@drover/lib/backup/slave-restic";
 import { containerScript, tarOptions, type VolumeFolder } from "@drover/lib/backup/volume-folder";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
@@ -23,24 +23,6 @@ export interface CopyContext {
   access: MachineAccess;
   backup: Pick<Backup, "read" | "volumes">;
   progress(line: string): void;
-}
-
-const progressIntervalMs = 10_000;
-
-/** Calls `work` with a function that takes the bytes copied so far, and reports them at intervals. */
-async function withProgress<T>(
-  { progress }: CopyContext,
-  what: string,
-  work: (count: (bytes: number) => void) => Promise<T>,
-): Promise<T> {
-  let bytes = 0;
-  const timer = setInterval(
-    () => progress(`${what}: ${bytes > 0 ? formatBytes(bytes) : "preparing"}`),
-    progressIntervalMs,
-  );
-  return work((total) => {
-    bytes = total;
-  }).finally(() => clearInterval(timer));
 }
 
 export interface Copy<T> {
@@ -57,7 +39,7 @@ export interface Copy<T> {
 /** Has restic on a slave read a snapshot. An archive that is none, or that the slave cannot read, passes through here. */
 export function copyArchive<T>(context: CopyContext, { what, archive, job, result, withTar }: Copy<T>): Promise<T> {
   const { backup, progress } = context;
-  return withProgress(context, what, async (count) => {
+  return withProgress(progress, what, async (count) => {
     const run = archive.snapshot && backup.volumes && (await job(archive.snapshot));
     try {
       if (run && backup.volumes) {
@@ -74,18 +56,7 @@ export function copyArchive<T>(context: CopyContext, { what, archive, job, resul
       if (!(error instanceof NeedsTar)) throw error;
       progress(`warning: ${what} is copied without hard links, holes and special files: ${error.message}`);
     }
-    return withTar(() => {
-      let bytes = 0;
-      const counter = new Transform({
-        transform(chunk: Buffer, _encoding, done) {
-          bytes += chunk.length;
-          count(bytes);
-          done(null, chunk);
-        },
-      });
-      // The pipeline destroys the returned stream with any error.
-      return pipeline(backup.read(archive), counter, () => {});
-    });
+    return withTar(() => counted(backup.read(archive), count));
   });
 }
 

@@ -1,12 +1,12 @@
 import { ChronosClient } from "@drover/lib/chronos/client";
 import type { JobStatus } from "@drover/lib/chronos/job-status";
+import { formatDuration } from "@drover/lib/duration";
 import { describeCanary } from "@drover/lib/marathon/canary";
 import type { Service } from "@drover/lib/marathon/services";
 import { describeVerdict, isProblem, type Verdict, type VerdictContext, verdictOf } from "@drover/lib/verdict/verdict";
 import { readServices } from "../apps/find";
 import type { RunningCluster } from "../cluster/cluster";
 import type { Finding } from "../terminal/format";
-import { formatDuration } from "../terminal/format";
 import { someOf } from "./edge";
 
 /** The leading master's `/state-summary`. */

@@ -1,8 +1,6 @@
 import { baseImages, ensureBaseImage, isCurrent } from "../images/base-image";
 import type { SetUpStep } from "./step";
 
-export { baseImage } from "../images/base-image";
-
 export const baseImageStep: SetUpStep = {
   name: "base image",
   limitMinutes: 12,

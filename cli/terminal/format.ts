@@ -1,7 +1,5 @@
 import { inspect } from "node:util";
 
-export { formatDuration } from "@drover/lib/duration";
-
 /** Colors text if standard output is a terminal with colors. Node.js honors NO_COLOR. */
 export function colorize(color: "green" | "yellow" | "red", text: string): string {
   if (!process.stdout.isTTY || !process.stdout.hasColors()) return text;

@@ -17,8 +17,6 @@ export function knownHosts(stack: string): string {
   return join(sshFolder, `${stack}.known_hosts`);
 }
 
-export { hostKeyAlias };
-
 /** What `ssh` needs to reach a machine. */
 export interface SshLogin {
   /** Path of the private key. */

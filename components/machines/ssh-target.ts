@@ -1,11 +1,12 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { SshTarget } from "@drover/lib/ssh/connection";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import { adminUser } from "../../templates/machine/ssh";
 import type { Bastion, Machine } from "./machine";
-import { hostKeyAlias, keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";
+import { keyFile, knownHosts, sshArgs, sshFolder } from "./ssh-options";
 
 /** Writes the private key for OpenSSH on every run, so that a new checkout with a remote backend works. */
 function writeKey(stack: string, key: string): string {

@@ -7,8 +7,6 @@ import { type BackupLabel, type Destination, tagsOf } from "./destination";
 import { displayLocation, isRepositoryFolder, Restic, type ResticOptions } from "./restic";
 import { VolumeRepository } from "./volume-repository";
 
-export { isRepositoryFolder };
-
 // A backup is a set of restic snapshots with the same `backup=<id>` tag: one for each volume, and last of all one for its
 // contents. Those that slaves took are in the repository of volumes. Snapshots without Drover's tag are never touched.
 

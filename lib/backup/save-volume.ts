@@ -1,8 +1,8 @@
-import { addAbortSignal, pipeline, type Readable, Transform } from "node:stream";
+import { addAbortSignal, type Readable } from "node:stream";
 import { shellCommand } from "../ssh/shell";
 import type { Archive } from "./contents";
 import { type BackupLabel, type Destination, tagsOf } from "./destination";
-import { formatBytes } from "./format-bytes";
+import { counted, withProgress } from "./progress";
 import { failWithErrors, NeedsTar, type ResticMessage } from "./slave-restic";
 import type { VolumeFolder } from "./volume-folder";
 
@@ -39,8 +39,6 @@ export interface SaveContext {
   progress(line: string): void;
   signal: AbortSignal;
 }
-
-const progressIntervalMs = 10_000;
 
 /** Later passes read only what has changed, so each is shorter and more likely to be undisturbed. */
 const passes = 3;
@@ -135,15 +133,10 @@ async function saveFiles(source: VolumeSource, context: SaveContext, count: (byt
 
 async function saveTar(source: VolumeSource, context: SaveContext, count: (bytes: number) => void) {
   let bytes = 0;
-  const counter = new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      bytes += chunk.length;
-      count(bytes);
-      done(null, chunk);
-    },
+  const tar = counted(addAbortSignal(context.signal, await source.tar()), (total) => {
+    bytes = total;
+    count(total);
   });
-  // The pipeline passes a failure of either stream to the other, and the destination reports it.
-  const tar = pipeline(addAbortSignal(context.signal, await source.tar()), counter, () => {});
   return { ...(await context.destination.write(context.label, source.name, tar)), bytes };
 }
 
@@ -153,24 +146,14 @@ export async function saveVolume(source: VolumeSource, context: SaveContext): Pr
   const { progress, signal } = context;
   signal.throwIfAborted();
   progress(`saving ${what}`);
-  let bytes = 0;
-  const count = (total: number) => {
-    bytes = total;
-  };
-  const timer = setInterval(
-    () => progress(`saving ${what}: ${bytes > 0 ? formatBytes(bytes) : "preparing"}`),
-    progressIntervalMs,
-  );
-  try {
+  return withProgress(progress, `saving ${what}`, async (count) => {
     const saved = await saveFiles(source, context, count).catch((error: Error) => {
       if (signal.aborted || !(error instanceof NeedsTar || source.hasTarElsewhere)) throw error;
       progress(`reading ${what} in full: ${error.message}`);
     });
     return saved ?? (await saveTar(source, context, count));
-  } catch (error) {
+  }).catch((error: Error) => {
     signal.throwIfAborted();
-    throw new Error(`cannot save ${what}: ${(error as Error).message}`);
-  } finally {
-    clearInterval(timer);
-  }
+    throw new Error(`cannot save ${what}: ${error.message}`);
+  });
 }

@@ -3,8 +3,6 @@ import type { LookupFunction } from "node:net";
 import { type Credentials, formatCredentials } from "../credentials";
 import { openRequest, readText } from "../http/client";
 
-export { readText };
-
 /** How to reach Marathon. */
 export interface ConnectionOptions {
   /** Base URLs such as `http://ops100:8080`. Any instance forwards to the leader. */

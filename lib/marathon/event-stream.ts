@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
-import { type ConnectionOptions, open, readText } from "./connection";
+import { readText } from "../http/client";
+import { type ConnectionOptions, open } from "./connection";
 import { ServerSentEventParser } from "./server-sent-events";
 import type { MarathonEvent } from "./types";
 

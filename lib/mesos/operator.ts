@@ -22,18 +22,13 @@ export interface AgentEntry {
   agent_info: Pick<Offer, "hostname" | "attributes" | "domain"> & { id: { value: string } };
   active?: boolean;
   deactivated?: boolean;
+  drain_info?: { state: string };
   total_resources?: Resource[];
   allocated_resources?: Resource[];
 }
 
 interface AgentsResponse {
-  agents?: {
-    agent_info: { id: { value: string }; hostname: string; attributes?: Attribute[] };
-    active?: boolean;
-    deactivated?: boolean;
-    drain_info?: { state: string };
-    total_resources?: Resource[];
-  }[];
+  agents?: AgentEntry[];
   /** Agents in the registry that have not yet reregistered with a new leader. */
   recovered_agents?: unknown[];
 }
@@ -41,7 +36,7 @@ interface AgentsResponse {
 const volumesOf = ({ total_resources = [] }: { total_resources?: Resource[] }) =>
   total_resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 
-function toAgent(listed: NonNullable<AgentsResponse["agents"]>[number]): Agent {
+function toAgent(listed: AgentEntry): Agent {
   const { agent_info, active = false, deactivated = false, drain_info } = listed;
   return {
     id: agent_info.id.value,
@@ -163,7 +158,7 @@ export class MesosOperator {
    * After an election, waits once for agents to reregister. They would otherwise look dead, and all be deleted undrained.
    * @param wanted wait only for the agent with this address
    */
-  private async agents(wanted?: string): Promise<NonNullable<AgentsResponse["agents"]>> {
+  private async agents(wanted?: string): Promise<AgentEntry[]> {
     const list = async () => {
       const { agents = [], recovered_agents } = (await this.call<{ get_agents: AgentsResponse }>("GET_AGENTS"))
         .get_agents;

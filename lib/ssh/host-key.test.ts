@@ -7,10 +7,11 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { Server, utils } from "ssh2";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { hostKeyAlias, knownHosts, sshArgs } from "../../components/machines/ssh-options";
+import { knownHosts, sshArgs } from "../../components/machines/ssh-options";
 import { DockerHost } from "../../operations/docker/docker-host";
 import { SshConnection } from "./connection";
 import { generateKeyPair } from "./key-pair";
+import { hostKeyAlias } from "./known-hosts";
 
 type KeyPair = { public: string; private: string };
 

@@ -4,8 +4,6 @@ import { appsIn, persistentPaths, type Tree } from "../workloads/members";
 import { disksByCloud } from "./clouds";
 import type { DataPlan, PlannedDisk, RecordedResource } from "./plan";
 
-export type { RecordedResource };
-
 /** Data that an update would delete. */
 export interface DataLoss {
   /** The name that permits the deletion. */

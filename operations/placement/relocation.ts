@@ -9,8 +9,7 @@ import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
 import type { AgentEntry } from "@drover/lib/mesos/operator";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
-
-export type { AgentEntry };
+import { rules } from "../workloads/marathon-rules";
 
 /** An app or a pod, with the address of each instance's agent. */
 export interface Workload {
@@ -41,9 +40,6 @@ export function describeReasons(reasons: readonly RejectReason[]): string {
   return reasons.map((reason) => lacking[reason] ?? `accepts it (${reason})`).join(" and ") || "is in service";
 }
 
-/** The rules only complete a pod that Marathon has already accepted. */
-const podRules = { role: "*", features: new Set(["task_killing", "external_volumes", "secrets"]) };
-
 /** @param apps with their tasks embedded */
 export function workloadsOf(apps: readonly App[], pods: readonly PodStatus[]): Workload[] {
   const isUp = ({ healthChecks }: App, { state, healthCheckResults = [] }: Task) =>
@@ -54,7 +50,7 @@ export function workloadsOf(apps: readonly App[], pods: readonly PodStatus[]): W
       instances: (app.tasks ?? []).map((task) => ({ host: task.host, isUp: isUp(app, task) })),
     })),
     ...pods.map(({ spec, instances, lastChanged }) => ({
-      spec: { ...readPod(spec, podRules, new Map()), version: lastChanged },
+      spec: { ...readPod(spec, rules, new Map()), version: lastChanged },
       instances: instances.map(({ agentHostname, status }) => ({ host: agentHostname, isUp: status === "STABLE" })),
     })),
   ];

@@ -8,7 +8,7 @@ import { serviceProgram } from "@drover/lib/test/service-program";
 import { waitFor } from "@drover/lib/test/wait";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { baseImage } from "../../cli/steps/base-image";
+import { baseImage } from "../../cli/images/base-image";
 import { writePageTo } from "../../cli/terminal/browser";
 import { ChronosProcess } from "../chronos/test/chronos-process";
 import type { MarathonProcess } from "../marathon/test/marathon-process";

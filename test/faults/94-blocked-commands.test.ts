@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
+import { baseImage } from "../../cli/images/base-image";
 import { configFile } from "../../cli/pulumi/stack";
-import { baseImage } from "../../cli/steps/base-image";
 import { npm, succeeded } from "../cluster/support/cli";
 import { docker, dockerObjectsOf } from "../cluster/support/engine";
 import { useCopyOf } from "../cluster/support/environment-copy";

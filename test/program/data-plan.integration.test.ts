@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { declaredApps } from "../../components/apps/declared-apps";
 import { dataPlan } from "../../components/data-plan";
-import { deletedData, type RecordedResource } from "../../operations/data/losses";
+import { deletedData } from "../../operations/data/losses";
+import type { RecordedResource } from "../../operations/data/plan";
 import { environmentFrom } from "../engine/support/environment";
 import { build, shipped } from "./program";
 

@@ -1,5 +1,6 @@
 import { confinementViolations, type HostAccess } from "../../framework/confinement";
 import { HttpError } from "../../http/reply";
+import { withoutNulls } from "../../marathon/model/json-shape";
 import { nearest } from "../../nearest";
 import { type JobDefaults, jobSchema, type PostedJob } from "../job-schema";
 import { requirementFailed } from "./bad-request";
@@ -110,12 +111,4 @@ function parse(body: Buffer): unknown {
   } catch (error) {
     throw new HttpError(400, `com.fasterxml.jackson.core.JsonParseException: ${(error as Error).message}`);
   }
-}
-
-/** An explicit null is treated as an omitted field. */
-function withoutNulls(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutNulls);
-  if (typeof value !== "object" || value === null) return value;
-  const given = Object.entries(value).filter(([, each]) => each !== null);
-  return Object.fromEntries(given.map(([key, each]) => [key, withoutNulls(each)]));
 }

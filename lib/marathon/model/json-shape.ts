@@ -45,7 +45,7 @@ export function detailPath(path: readonly PropertyKey[]): string {
 }
 
 /** An explicit null is treated as an omitted field. */
-function withoutNulls(value: unknown): unknown {
+export function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== "object" || value === null) return value;
   const given = Object.entries(value).filter(([, each]) => each !== null);

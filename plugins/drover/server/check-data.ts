@@ -1,5 +1,5 @@
-import { dataLossMessage, deletedData, type RecordedResource } from "../../../operations/data/losses";
-import type { DataPlan } from "../../../operations/data/plan";
+import { dataLossMessage, deletedData } from "../../../operations/data/losses";
+import type { DataPlan, RecordedResource } from "../../../operations/data/plan";
 import { type ClusterSettings, parseUrn, resourcesOf } from "../../../stacks/cluster-resources";
 import { allowsDeleting } from "../../../stacks/delete-data";
 import { environmentOfSettings } from "../../../stacks/reader";

@@ -4,16 +4,11 @@ import {
   type ClusterSettings,
   machinePlanVariable,
   parseUrn,
+  type Recorded,
   resourcesOf,
   settingsType,
 } from "../../../stacks/cluster-resources";
 import { linesOf, type MachineChange, MachinePlan } from "./machine-plan";
-
-interface Recorded {
-  urn: string;
-  type: string;
-  inputs?: Record<string, unknown>;
-}
 
 /** Reports what a run does to each machine, while Pulumi compares the resources. */
 export class Explainer {

@@ -2,9 +2,10 @@ import { Resolver } from "node:dns/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { SshConnection } from "@drover/lib/ssh/connection";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { root } from "../../../cli/host/paths";
 import type { Outputs } from "../../../cli/pulumi/state";
-import { hostKeyAlias, knownHosts } from "../../../components/machines/ssh-options";
+import { knownHosts } from "../../../components/machines/ssh-options";
 
 interface CommandOptions {
   /** Default 30. */
