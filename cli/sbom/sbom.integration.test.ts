@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { Spec, Validation } from "@cyclonedx/cyclonedx-library";
 import { docker } from "@drover/lib/test/image";
 import { afterAll, expect, it, onTestFinished } from "vitest";
+import { cycloneDx } from "../commands/sbom";
 import { buildFolder } from "../images/build-folder";
 import { bundle } from "../images/bundle";
 import { bundledParts } from "../images/bundled-parts";
 import { allImages } from "../images/catalogue";
 import { parseParts } from "../images/part";
 import { contentsOf } from "./contents";
-import { cycloneDx } from "./cyclonedx";
 import { licenceProblems } from "./licences";
 
 const folder = mkdtempSync(join(tmpdir(), "sbom-"));

@@ -1,4 +1,5 @@
 import { networkInterfaces } from "node:os";
+import { sendRequest } from "@drover/lib/http/client";
 import { metricsHandler } from "@drover/lib/http/metrics";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { Logger } from "@drover/lib/log";
@@ -10,7 +11,8 @@ import { httpApi, type Served } from "./http-api";
 import { Masters } from "./masters";
 import { dnsMetrics } from "./metrics";
 import type { Framework, State } from "./state";
-import { readState } from "./state-reader";
+
+const MAX_REDIRECTS = 3;
 
 const FIRST_RETRY_MS = 1_000;
 /** Changes trigger an immediate read, but reading may take at most this fraction of the time. */
@@ -186,4 +188,33 @@ export function withRecovered(state: State, former: State): State {
       ...kept.filter((framework) => framework.tasks.length > 0 && !isListed(framework)),
     ],
   };
+}
+
+/**
+ * Reads the leader's state. Tries each master in turn; standbys redirect to the leader.
+ * @throws Error with each master's failure if none returns a state with a leader
+ */
+async function readState(masters: readonly string[], config: Config, signal: AbortSignal): Promise<State> {
+  const reasons: string[] = [];
+  for (const master of masters) {
+    try {
+      const url = `${config.tls ? "https" : "http"}://${master}/master/state`;
+      const state = JSON.parse(await get(new URL(url), config, signal, MAX_REDIRECTS)) as State;
+      if (!state.leader) throw new Error("its state has no leader");
+      return state;
+    } catch (error) {
+      reasons.push(`${master}: ${(error as Error).message}`);
+    }
+  }
+  throw new Error(masters.length === 0 ? "no master is known" : reasons.join("; "));
+}
+
+async function get(url: URL, config: Config, signal: AbortSignal, redirectsLeft: number): Promise<string> {
+  const { credentials, tls, stateTimeoutSeconds } = config;
+  const auth = credentials && `${credentials.principal}:${credentials.secret}`;
+  const timeoutMs = stateTimeoutSeconds * 1000;
+  const { status, headers, body } = await sendRequest(url, { auth, ...tls, agent: false, signal, timeoutMs });
+  if (status === 200) return body;
+  if (status !== 307 || !headers.location || redirectsLeft === 0) throw new Error(`returned ${status}`);
+  return get(new URL(headers.location, url), config, signal, redirectsLeft - 1);
 }

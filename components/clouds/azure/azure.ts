@@ -1,4 +1,6 @@
+import { formattedTag, volumeTags } from "@drover/lib/block-volume";
 import type { RoleDefinition } from "@pulumi/azure-native/authorization";
+import * as compute from "@pulumi/azure-native/compute";
 import { ResourceGroup } from "@pulumi/azure-native/resources";
 import * as pulumi from "@pulumi/pulumi";
 import { childName } from "../../../plugins/drover/sdk/names";
@@ -17,16 +19,16 @@ import type { Bastion, CoreMachine } from "../../machines/machine";
 import type { UserData } from "../../machines/user-data";
 import { mirrorsOf } from "../../mirrors";
 import { importable, keptIf } from "../../retention";
+import { declaredVolume } from "../../storage/block-volume";
 import { keepsBlockVolumes, type PlannedVolume } from "../../storage/declared-volumes";
 import { publishImages } from "../publish";
 import { commonProblems, resourceName, sectionOf, tagsOf } from "../settings";
 import { allowVolumes, type Identities, identities, type OwnRegistry, ownRegistry, volumesRole } from "./access";
 import { type PublicBalancer, publicBalancer, slaveBalancer } from "./balancers";
-import { managedDisk } from "./block-volume";
 import { azureResolver, bastionMachine, coreAvailabilitySet, coreMachine } from "./machines";
 import { type ClusterNetwork, clusterNetwork, longestPrefix, slaveAddressCount } from "./network";
 import { slavePools } from "./scale-set";
-import type { Scope } from "./scope";
+import { placed, type Scope } from "./scope";
 
 export interface AzureCloudArgs {
   environment: Environment;
@@ -180,4 +182,33 @@ function check(environment: Environment): void {
     );
   }
   problems.throw();
+}
+
+/** A declared block volume, with the name and tags that the volume driver searches for. */
+function managedDisk(scope: Scope, volume: PlannedVolume): compute.Disk {
+  const { environment, opts } = scope;
+  const { name, sizeGb, fs, type, zone, protect } = volume;
+  const place = placed(scope, "block-volume");
+  return new compute.Disk(
+    childName(opts, `volume-${name}`),
+    {
+      ...place,
+      tags: { ...place.tags, ...volumeTags(environment.name, fs) },
+      diskName: name,
+      sku: type === undefined ? undefined : { name: type },
+      diskSizeGB: sizeGb,
+      creationData: { createOption: "Empty" },
+      zones: zone === undefined ? undefined : [zone],
+      networkAccessPolicy: "DenyAll",
+      publicNetworkAccess: "Disabled",
+    },
+    {
+      ...opts,
+      ...keptIf(protect),
+      ...importable,
+      dependsOn: declaredVolume(volume, { parent: opts.parent }),
+      // The volume driver sets this tag.
+      ignoreChanges: [`tags["${formattedTag}"]`],
+    },
+  );
 }

@@ -1,10 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
+import { formattedTag, volumeTags } from "@drover/lib/block-volume";
+import * as blockstorage from "@pulumi/openstack/blockstorage";
 import * as compute from "@pulumi/openstack/compute";
 import * as identity from "@pulumi/openstack/identity";
+import { ApplicationCredential } from "@pulumi/openstack/identity";
 import * as images from "@pulumi/openstack/images";
 import type * as networking from "@pulumi/openstack/networking";
 import { Provider } from "@pulumi/openstack/provider";
 import * as pulumi from "@pulumi/pulumi";
+import { generationsAt } from "../../../operations/rotation/steps";
 import { childName } from "../../../plugins/drover/sdk/names";
 import { cinderFiles, serverGroups, usesPlugin3 } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
@@ -17,17 +21,17 @@ import type { Cloud, PublicEndpoint, Slaves } from "../../cloud";
 import type { Bastion, CloudParts, CoreMachine } from "../../machines/machine";
 import { rollingUpdate } from "../../machines/slave-drain";
 import type { UserData } from "../../machines/user-data";
+import { importable, keptIf } from "../../retention";
+import { declaredVolume } from "../../storage/block-volume";
 import type { PlannedVolume } from "../../storage/declared-volumes";
 import { publishImages } from "../publish";
-import { commonProblems, resourceName, sectionOf } from "../settings";
-import { cinderVolume } from "./block-volume";
+import { commonProblems, resourceName, sectionOf, tagsOf } from "../settings";
 import { bastionMachine, coreMachine, type MachineBase, slaveMachine } from "./machines";
 import { type ClusterNetwork, clusterNetwork } from "./network";
 import { keepalivedEndpoint, octaviaEndpoint, virtualAddress } from "./public-endpoint";
 import { RootDisks } from "./root-disk";
-import type { Scope } from "./scope";
-import { cinderEnv, keystoneUrl } from "./volume-access";
-import { volumeCredential } from "./volume-credential";
+import { type Scope, volumeTimeouts } from "./scope";
+import { cinderEnv, keystoneUrl, volumeAccessRules, volumeCredentialName } from "./volume-access";
 
 /**
  * How many slaves are created or wait for replacement at once. It is half of Pulumi's parallelism
@@ -204,4 +208,50 @@ function check(environment: Environment): void {
     problems.unless(!pool.spot, invalidSetting(`pools.${pool.name}.spot`, true, "OpenStack has no spot machines"));
   }
   problems.throw();
+}
+
+function credentialOf({ environment, settings, opts }: Scope, generation: number): ApplicationCredential {
+  const name = `${volumeCredentialName(settings.accessRules)}${generation === 0 ? "" : `-${generation}`}`;
+  return new ApplicationCredential(
+    childName(opts, name),
+    {
+      name: resourceName(environment, name),
+      description: "Volumes of the cluster's tasks: create, attach, detach, delete",
+      accessRules: settings.accessRules ? volumeAccessRules : undefined,
+    },
+    { ...opts, additionalSecretOutputs: ["secret"] },
+  );
+}
+
+/** Creates a credential for each valid generation of secrets. @returns the current one */
+function volumeCredential(scope: Scope): ApplicationCredential {
+  const [inUse, ...others] = generationsAt(scope.environment.rotation);
+  for (const generation of others) credentialOf(scope, generation);
+  return credentialOf(scope, inUse);
+}
+
+/** A declared block volume, with the name and metadata that the volume driver searches for. */
+function cinderVolume(scope: Scope, volume: PlannedVolume): blockstorage.Volume {
+  const { environment, opts } = scope;
+  const { name, sizeGb, fs, type, zone, protect } = volume;
+  return new blockstorage.Volume(
+    childName(opts, `volume-${name}`),
+    {
+      name,
+      size: sizeGb,
+      volumeType: type,
+      availabilityZone: zone,
+      enableOnlineResize: true,
+      metadata: { ...tagsOf(environment, "block-volume"), ...volumeTags(environment.name, fs) },
+    },
+    {
+      ...opts,
+      ...keptIf(protect),
+      ...importable,
+      ...volumeTimeouts,
+      dependsOn: declaredVolume(volume, { parent: opts.parent }),
+      // The volume driver sets this key.
+      ignoreChanges: [`metadata["${formattedTag}"]`],
+    },
+  );
 }

@@ -1,18 +1,21 @@
-import type { Container, ContainerInspectInfo } from "dockerode";
+import type Docker from "dockerode";
+import type { Container, ContainerInspectInfo, EndpointsConfig } from "dockerode";
 import { requestBody } from "../../../operations/docker/docker-host";
 import { explainEngineError, unlessMissing } from "../../../operations/docker/engine-errors";
 import { checkContainer, requireApi } from "../container/check";
 import { createBody, resourceLimits } from "../container/create-body";
 import { ensureImage } from "../container/image";
-import { joinNetworks } from "../container/networks";
 import { containerReadBack } from "../container/read-back";
 import type { ContainerState } from "../container/read-parts";
 import { isUp, readLogs, remove, waitUntilExited, waitUntilHealthy, waitUntilRunning } from "../container/run";
 import { uploadArchive } from "../container/uploads";
 import { type ContainerInputs, containerInputs } from "../schema/container";
+import type { NetworkAttachment } from "../schema/container-parts";
 import { nameTaken, ownershipLabels, ownershipOf } from "./ownership";
 import { readBack } from "./read-back";
 import { type Operation, ResourceInitError, type ResourceType, type State } from "./resource";
+
+type Endpoint = EndpointsConfig[string];
 
 export const container: ResourceType<ContainerInputs> = {
   inputs: containerInputs,
@@ -167,4 +170,36 @@ async function awaitState(operation: Operation, container: Container, inputs: Co
     }
   }
   return stateOf(await container.inspect(), inputs);
+}
+
+/** Moves a container that has not started yet from the default network to its own networks, in the given order. */
+async function joinNetworks(
+  docker: Docker,
+  container: string,
+  attachments: readonly NetworkAttachment[],
+): Promise<void> {
+  if (attachments.length === 0) return;
+  await docker.getNetwork("bridge").disconnect({ Container: container });
+  for (const attachment of attachments) {
+    await docker.getNetwork(attachment.name).connect({ Container: container, EndpointConfig: endpoint(attachment) });
+  }
+}
+
+function endpoint(attachment: NetworkAttachment): Endpoint {
+  const { aliases, driverOpts, gwPriority, ipv4Address, ipv6Address, linkLocalIps, macAddress } = attachment;
+  const ipam = { IPv4Address: ipv4Address, IPv6Address: ipv6Address, LinkLocalIPs: linkLocalIps };
+  const settings = {
+    IPAMConfig: Object.values(ipam).some((value) => value !== undefined) ? ipam : undefined,
+    Aliases: aliases,
+    MacAddress: macAddress,
+    DriverOpts: driverOpts && Object.fromEntries(driverOpts.map(splitOption)),
+    GwPriority: gwPriority,
+  };
+  // dockerode's type describes a response, and so requires every field.
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as unknown as Endpoint;
+}
+
+function splitOption(option: string): [string, string] {
+  const at = option.indexOf("=");
+  return at < 0 ? [option, ""] : [option.slice(0, at), option.slice(at + 1)];
 }

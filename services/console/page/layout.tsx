@@ -1,17 +1,17 @@
 import type { FunctionComponent } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { call } from "./api";
 import { AppPage } from "./apps/app-page";
 import { AppsPage } from "./apps/apps-page";
 import { NewAppPage } from "./apps/new-app-page";
 import { RoutesPage } from "./apps/routes-page";
 import { PageHeader } from "./components/page-parts";
-import { Connection, LogOut } from "./connection";
 import { EventsPage } from "./events/events-page";
 import { HomePage } from "./home/home-page";
 import { JobPage } from "./jobs/job-page";
 import { JobsPage } from "./jobs/jobs-page";
 import { NewJobPage } from "./jobs/new-job-page";
-import { useCluster, useTable } from "./live";
+import { useCluster, useConnection, useTable } from "./live";
 import { MachinePage } from "./machines/machine-page";
 import { MachinesPage } from "./machines/machines-page";
 import { AlertsPage } from "./monitoring/alerts";
@@ -106,6 +106,41 @@ function NotFound() {
     <>
       <PageHeader title="Page not found" />
       <a href="#/">Go to the home page</a>
+    </>
+  );
+}
+
+/** Warns when the page is no longer live. */
+function Connection() {
+  const connection = useConnection();
+  return (
+    <p class="connection" role="status">
+      {connection === "lost" && "Connection lost. This page is out of date. Reconnecting…"}
+      {connection === "logged out" && (
+        <>
+          Your session has expired. This page is out of date.{" "}
+          {/* A new tab preserves unsaved input. This page then reconnects by itself. */}
+          <a href="/_drover/login" target="_blank" rel="noreferrer">
+            Log in again
+          </a>
+        </>
+      )}
+    </p>
+  );
+}
+
+function LogOut() {
+  const user = useTable("user")?.get("");
+  const logOut = async () => {
+    await call("DELETE", "/_drover/session");
+    location.reload();
+  };
+  return (
+    <>
+      {user?.mayChange === false && <span class="chip">read-only</span>}
+      <button type="button" onClick={logOut}>
+        Log out
+      </button>
     </>
   );
 }

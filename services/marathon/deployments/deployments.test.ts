@@ -3,11 +3,11 @@ import { emptyRoot, type GroupInfo, type Root, withoutSpec, withSpec } from "@dr
 import { appOf } from "@drover/lib/marathon/test/sample-app";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { rolledBack } from "../leader/deployment-manager";
 import { RateLimiter } from "../leader/rate-limiter";
 import { recordOf } from "../state/history";
 import { planScale, planUpgrade, type TaskView, upgradeLimits } from "./instance-changes";
 import { changesBetween, planSteps } from "./plan";
-import { rolledBack } from "./rollback";
 
 describe("a plan", () => {
   const before = [

@@ -1,13 +1,14 @@
 import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { ApiError, unknown } from "@drover/lib/marathon/model/api-error";
 import { configVersion } from "@drover/lib/marathon/model/app-change";
 import { type ChangeRules, type Draft, prepareChange } from "@drover/lib/marathon/model/change-preparation";
 import type { Instance } from "@drover/lib/marathon/model/instance";
-import { commonGroup } from "@drover/lib/marathon/model/path-id";
-import type { Root } from "@drover/lib/marathon/model/root";
+import { commonGroup, isWithin } from "@drover/lib/marathon/model/path-id";
+import { type GroupInfo, type Root, withAncestors, withoutSpec, withSpec } from "@drover/lib/marathon/model/root";
+import type { HistoryRecord } from "@drover/lib/marathon/stored-data";
 import type { DeploymentAction, DeploymentResult } from "@drover/lib/marathon/types";
 import { type AppChange, actionView, changesBetween, planSteps } from "../deployments/plan";
-import { rolledBack } from "../deployments/rollback";
 import { RunningDeployment } from "../deployments/running-deployment";
 import type { StoredDeployment } from "../state/store";
 import type { LeaderContext } from "./context";
@@ -207,4 +208,32 @@ export class DeploymentManager {
     this.last = result;
     return result;
   }
+}
+
+/**
+ * Reverts a deployment's apps, and those of its groups that were not changed since. A group that the deployment created
+ * is removed only if it is empty.
+ */
+export function rolledBack(root: Root, changes: readonly AppChange[], groupChanges: HistoryRecord["groups"]): Root {
+  const own = groupChanges.filter(({ id, to }) => isDeepStrictEqual(root.groups.get(id), to));
+  const restored = own.flatMap(({ from }) => from ?? []);
+  const created = own.flatMap(({ id, from }) => (from ? [] : id));
+  const groups = restored.reduce(withGroup, root.groups);
+  const innermostFirst = created.sort((a, b) => b.length - a.length);
+  return innermostFirst.reduce(withoutEmptyGroup, changes.reduce(withoutChange, { ...root, groups }));
+}
+
+/** Restores the previous definition with its version, so that tasks still running it are up to date again. */
+function withoutChange(root: Root, { id, from }: AppChange): Root {
+  return from ? withSpec(root, from) : withoutSpec(root, id);
+}
+
+function withGroup(groups: Root["groups"], group: GroupInfo): Root["groups"] {
+  return new Map(withAncestors(groups, group.id, group.version)).set(group.id, group);
+}
+
+function withoutEmptyGroup(root: Root, id: string): Root {
+  const others = [...root.specs.keys(), ...root.groups.keys()].filter((each) => each !== id);
+  if (others.some((each) => isWithin(each, id))) return root;
+  return { ...root, groups: new Map([...root.groups].filter(([each]) => each !== id)) };
 }

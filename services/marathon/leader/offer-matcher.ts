@@ -1,5 +1,5 @@
 import { configVersion } from "@drover/lib/marathon/model/app-change";
-import type { Instance } from "@drover/lib/marathon/model/instance";
+import type { AgentProperties, Instance } from "@drover/lib/marathon/model/instance";
 import { isResident } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import { agentOf } from "@drover/lib/marathon/placement/resource-matcher";
@@ -9,13 +9,36 @@ import { release, reservationsIn, reservedFor } from "../placement/reservation";
 import { type Candidate, lessLoadedThan, rankCandidates, zoneOf } from "../placement/spreading";
 import type { LeaderContext } from "./context";
 import type { DeploymentManager } from "./deployment-manager";
-import { ExpectedAgents } from "./expected-agents";
 import type { InstanceTracker } from "./instance-tracker";
 import { type Launch, type LaunchRules, launchOn, type Siblings } from "./launch";
 import type { ReleaseList } from "./release-list";
 import type { SpareVolumeRequests } from "./spare-volumes";
 import type { VolumeLocks } from "./volume-locks";
 import type { TargetOffer, VolumeMoves } from "./volume-moves";
+
+/** A placeholder for a second agent, while a new leader has seen only one. */
+const placeholderHost = "";
+
+/** The agents that offers are expected from: every agent seen so far, until waiting for its offer times out. */
+class ExpectedAgents {
+  private readonly expected = new Map<string, string | undefined>([[placeholderHost, undefined]]);
+
+  /** Zones by host name. */
+  get zones(): ReadonlyMap<string, string | undefined> {
+    return this.expected;
+  }
+
+  /** Records an agent that made an offer or runs an instance. */
+  add(agent: AgentProperties): void {
+    this.expected.set(agent.host, zoneOf(agent));
+    if (this.expected.size > 2) this.expected.delete(placeholderHost);
+  }
+
+  /** Stops expecting offers from agents that are full or gone. */
+  remove(hosts: readonly string[]): void {
+    for (const host of hosts) this.expected.delete(host);
+  }
+}
 
 interface Context extends LeaderContext {
   readonly deployments: DeploymentManager;

@@ -4,11 +4,10 @@ import { type DecodedPacket, decode, encode } from "dns-packet";
 import { expect, it, onTestFinished } from "vitest";
 import type { Zone } from "./answer";
 import { parseConfig } from "./config";
-import { DnsServer } from "./dns-server";
+import { DnsServer, ResponseCache } from "./dns-server";
 import { EncodedResponse } from "./encoded-response";
 import { forward, type Transport } from "./forward";
 import { RecordSet } from "./record-set";
-import { ResponseCache } from "./response-cache";
 
 const addresses = (count: number) => Array.from({ length: count }, (_, n) => `10.0.0.${n}`);
 const dataOf = ({ answers = [] }: DecodedPacket) => answers.map((answer) => ("data" in answer ? answer.data : ""));
