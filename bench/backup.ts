@@ -3,18 +3,18 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterAccess } from "../cli/backup/access";
+import { runScript } from "@drover/lib/backup/machine-access";
+import { Restic } from "@drover/lib/backup/restic";
+import { VolumeRepository } from "@drover/lib/backup/volume-repository";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { shellWord } from "@drover/lib/ssh/shell";
+import { readInventory, slaveFor } from "@drover/lib/volumes/block-inventory";
+import { machineAccess } from "../cli/backup/access";
 import { resticStep } from "../cli/backup/programs";
 import { runningOutputs } from "../cli/cluster/outputs";
 import { defaultEnvironment } from "../cli/environments";
 import { root } from "../cli/host/paths";
 import { runStep } from "../cli/steps/step";
-import { runScript } from "../operations/backup/access";
-import { Restic } from "../operations/backup/restic";
-import { VolumeRepository } from "../operations/backup/volume-repository";
-import type { SshTarget } from "../operations/ssh/connection";
-import { shellWord } from "../operations/ssh/shell";
-import { readInventory, slaveFor } from "../operations/volumes/holder";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
 
@@ -85,7 +85,7 @@ async function withSlavePeak<T>(slave: SshTarget, work: () => Promise<T>): Promi
  */
 export async function backup(): Promise<number> {
   const stack = defaultEnvironment().name;
-  const access = clusterAccess(stack, await runningOutputs(stack));
+  const access = machineAccess(stack, await runningOutputs(stack));
   const inventory = await readInventory(access);
   const others = inventory.volumes.map(({ name }) => name);
   if (others.includes(volume)) throw new Error(`${stack} already has a volume ${volume}`);

@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
-import { execOn, type SshTarget, withSsh } from "../../operations/ssh/connection";
+import { execOn, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { copyImages } from "../../operations/ssh/copy-images";
-import { shellCommand } from "../../operations/ssh/shell";
 import { cloudFacts } from "../../stacks/clouds";
-import { runningOutputs } from "../cluster/outputs";
+import { hasCluster, runningOutputs } from "../cluster/outputs";
 import { sshTarget } from "../cluster/ssh-targets";
 import { catalogue, examplesUsedIn, type ImageSpec } from "../images/catalogue";
 import { referencesOf } from "../images/references";
-import { hasCluster } from "../install/has-cluster";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { imagesStep, isRecorded, recordImages } from "../steps/images";
 import { runStep } from "../steps/step";

@@ -1,19 +1,18 @@
 import { moveApps, tasksOn } from "@drover/lib/drain/tasks";
+import type { Member } from "@drover/lib/http/tunnel";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
-import { MesosOperator } from "@drover/lib/mesos/operator";
+import { type AgentEntry, MesosOperator } from "@drover/lib/mesos/operator";
 import { poll } from "@drover/lib/poll";
-import { describeVolume, readVolumeInventory, volumesOnSlave } from "../../operations/drain/volume-inventory";
+import { describeVolume, readVolumeInventory, volumesOnSlave } from "@drover/lib/volumes/persistent-inventory";
 import {
-  type AgentEntry,
   describeReasons,
   residentWorkloads,
   strandedWorkloads,
   type Workload,
   workloadsOf,
 } from "../../operations/placement/relocation";
-import type { Member } from "../../operations/ready/checks";
 import { evacuateVolumes, obstacleToMoving } from "../../operations/volumes/evacuate";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { moveContext } from "../cluster/move-volumes";
 import { coreTargets } from "../cluster/ssh-targets";
 import { say } from "../terminal/progress";
@@ -24,7 +23,7 @@ export class Evacuation {
   private readonly addresses: ReadonlySet<string>;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: RunningCluster,
     private readonly slaves: readonly Member[],
   ) {
     this.mesos = new MesosOperator(cluster.link.dial, coreTargets(cluster.name, cluster.outputs));

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
-import { afterEach, expect, test, vi } from "vitest";
-import { readStateCopy } from "../../operations/backup/state-copy";
+import { readStateCopy } from "@drover/lib/backup/state-copy";
+import { afterEach, expect, it, vi } from "vitest";
 import { replaceFile } from "../host/files";
 import { root } from "../host/paths";
 import { exportState } from "../pulumi/deployment";
@@ -11,13 +11,13 @@ vi.mock("@drover/lib/roots", async (original) => {
   const { tmpdir } = await import("node:os");
   return { ...(await original<object>()), projectRoot: `${tmpdir()}/drover-state-${crypto.randomUUID()}` };
 });
-vi.mock("../../operations/backup/state-copy");
+vi.mock("@drover/lib/backup/state-copy");
 vi.mock("../pulumi/deployment", async (original) => ({ ...(await original<object>()), exportState: vi.fn() }));
 afterEach(() => rmSync(root, { recursive: true }));
 
 const fileAt = (step: number) => `config:\n  drover:cloud: docker\n  drover:rotation: "${step}"\n`;
 
-test.each([
+it.each([
   [1, "the cluster's copy"],
   [3, fileAt(3)],
 ])("with step 3 of a rotation in the state and step %d in the file, a backup gets %j", async (step, expected) => {

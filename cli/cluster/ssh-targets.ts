@@ -1,10 +1,12 @@
 import { join } from "node:path";
 import { readyTimeout } from "@drover/lib/ready-timeout";
-import { hostKeyAlias, knownHosts } from "../../components/machines/ssh-options";
-import type { SshTarget } from "../../operations/ssh/connection";
-import { useReadyTimeout } from "../../operations/ssh/timeouts";
+import type { SshTarget } from "@drover/lib/ssh/connection";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
+import { knownHosts } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
-import { type Outputs, stackEnvironment } from "../pulumi/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 
 /** What SSH needs to identify a machine. */
 export interface Login {

@@ -1,10 +1,9 @@
+import { FolderDestination } from "@drover/lib/backup/folder";
+import { isSkipName, skipForms } from "@drover/lib/backup/skips";
+import { describeResult } from "@drover/lib/backup/summary";
+import { takeBackup } from "@drover/lib/backup/take-backup";
 import { type Command, InvalidArgumentError } from "commander";
-import { FolderDestination } from "../../operations/backup/folder";
-import { backUpInCluster } from "../../operations/backup/service";
-import { isSkipName, skipForms } from "../../operations/backup/skips";
-import { describeResult } from "../../operations/backup/summary";
-import { takeBackup } from "../../operations/backup/take-backup";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
 import { givenPassword } from "../backup/password";
 import {
   addRepositoryOptions,
@@ -13,6 +12,7 @@ import {
   type RepositoryOptions,
   resolveLocation,
 } from "../backup/repository";
+import { backUpInCluster } from "../backup/service";
 import { collectState, handOverState } from "../backup/state";
 import { runningOutputs } from "../cluster/outputs";
 import { coreTargets } from "../cluster/ssh-targets";
@@ -73,7 +73,7 @@ async function backUpFromCluster(stack: string, { skip = [] }: BackupOptions): P
 /** The data passes through the host. */
 async function backUpTo(location: string, stack: string, options: BackupOptions): Promise<number> {
   const environment = stackEnvironment(stack);
-  const access = clusterAccess(stack, await runningOutputs(stack));
+  const access = machineAccess(stack, await runningOutputs(stack));
   const isEncrypted = options.encrypt || givenPassword(options.passwordFile) || isRepository(location, stack);
   const repository = isEncrypted && (await connectRepository(location, stack, { ...options, mayCreate: true }));
   const interrupted = new AbortController();

@@ -1,12 +1,23 @@
 import type { Pod } from "@drover/lib/marathon/pod-types";
 import { containersOf, type Service, type ServiceContainer } from "@drover/lib/marathon/services";
+import { anyShell, findContainer } from "@drover/lib/mesos/task-shell";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
+import { agentFolder } from "../../components/core/ports";
 import { findApp, findInstance } from "../apps/find";
-import { lineInTask } from "../apps/task-shell";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { slaveLogin } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { environmentOption, examples, exitsWith } from "../command-line";
+
+const executors = `${agentFolder}/slaves/*/frameworks/*/executors`;
+
+/** Runs "$@" in a task's container, or in its sandbox if it has none. A pod's tasks have theirs below the executor's. */
+const script = `task=$1 terminal=$2; shift 2
+${findContainer}
+[ -z "$container" ] || exec docker exec --interactive --tty="$terminal" "$container" "$@"
+cd ${executors}/"$task"/runs/latest 2>/dev/null || cd ${executors}/*/runs/latest/tasks/"$task" || exit
+exec "$@"`;
 
 export function addExec(drover: Command): void {
   drover
@@ -41,7 +52,7 @@ function execute(name: string, command: readonly string[], options: ExecOptions)
 }
 
 /** @throws Error unless the options match a running task */
-function chooseTask(cluster: Cluster, service: Service, { instance, container }: ExecOptions): ServiceContainer {
+function chooseTask(cluster: RunningCluster, service: Service, { instance, container }: ExecOptions): ServiceContainer {
   const name = service.id.slice(1);
   const names = (service.pod?.spec as Pod | undefined)?.containers.map((each) => each.name);
   if (container !== undefined && !names?.includes(container)) {
@@ -58,4 +69,13 @@ function chooseTask(cluster: Cluster, service: Service, { instance, container }:
   if (task) return task;
   const what = container ? `container ${container}` : `instance${instance ? ` ${instance}` : ""}`;
   throw new Error(`${name} has no running ${what}. See \`drover apps\` and \`drover logs ${name}\``);
+}
+
+/**
+ * The shell command for a slave that runs `command` in a task. No argument opens a shell, one is run by a shell, and
+ * several are passed unchanged.
+ */
+export function lineInTask(taskId: string, command: readonly string[], hasTerminal: boolean): string {
+  const words = command.length > 1 ? command : ["sh", "-c", command[0] ?? anyShell];
+  return sudoScript(script, "", [taskId, String(hasTerminal), ...words]);
 }

@@ -1,11 +1,9 @@
 import { relative } from "node:path";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { type Command, Option } from "commander";
 import { replicatedVolume } from "../../components/storage/gluster-options";
-import { type Maintenance, patchMachine, rootShell, unfinishedFirst } from "../../operations/patch/machine";
-import { bastionMaintenance, coreMaintenance, slaveMaintenance } from "../../operations/patch/roles";
-import type { SshTarget } from "../../operations/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
@@ -13,6 +11,8 @@ import { environmentArgument, examples, exitsWith } from "../command-line";
 import { root } from "../host/paths";
 import { updateAtNewLevel } from "../images/new-level";
 import { patchLevel, patchLevelFile } from "../images/patch-level";
+import { type Maintenance, patchMachine, rootShell, unfinishedFirst } from "../patch/machine";
+import { bastionMaintenance, coreMaintenance, slaveMaintenance } from "../patch/roles";
 import { exportState } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
 import { stackEnvironment } from "../pulumi/stack";
@@ -91,7 +91,7 @@ async function rollOutImages(stack: string, options: PatchOptions): Promise<numb
   return resumable(code);
 }
 
-async function patchMachines(cluster: Cluster): Promise<void> {
+async function patchMachines(cluster: RunningCluster): Promise<void> {
   const { name, outputs } = cluster;
   const environment = stackEnvironment(name);
   const { readyTimeoutSeconds, drainTimeoutSeconds } = environment;

@@ -1,15 +1,15 @@
 import { nameOf } from "@drover/lib/definitions/workloads";
 import { resourcePath } from "@drover/lib/marathon/client";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import type { Command } from "commander";
 import { blockVolumesOf } from "../../components/apps/app-settings";
-import { shellCommand } from "../../operations/ssh/shell";
 import { removeAndWait } from "../../operations/workloads/deployer";
 import { persistentPaths } from "../../operations/workloads/members";
 import { type Found, jobPath, tryGet } from "../apps/find";
-import { type Cluster, withCluster } from "../cluster/cluster";
+import { machineAccess } from "../backup/access";
+import { type RunningCluster, withCluster } from "../cluster/cluster";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { currentSettings } from "../install/current-settings";
-import { deleteBlockVolume } from "../install/delete-volumes";
 import { existingVolumes, isForeign } from "../install/existing";
 import { assertUndeclared, installedBy } from "../install/installed";
 import { readService, type Service } from "../install/service";
@@ -17,6 +17,7 @@ import { stackEnvironment } from "../pulumi/stack";
 import { clusterSealingKeys, keepKeysFor, warnOfLostKey } from "../secrets/sealing-keys";
 import { isConfirmed } from "../terminal/ask";
 import { say } from "../terminal/progress";
+import { BlockStorage } from "../volumes/block-storage";
 
 interface UninstallOptions {
   environment: string;
@@ -42,7 +43,7 @@ export function addUninstall(drover: Command): void {
 }
 
 /** The service's apps, pods and jobs in the cluster, including apps that its definitions no longer list. */
-async function membersOf(cluster: Cluster, service: Service): Promise<Found[]> {
+async function membersOf(cluster: RunningCluster, service: Service): Promise<Found[]> {
   const { name, workloads } = service;
   const found = new Map<string, Found>();
   for (const { kind, id } of workloads.filter(({ kind }) => kind !== "group")) {
@@ -56,7 +57,12 @@ async function membersOf(cluster: Cluster, service: Service): Promise<Found[]> {
 }
 
 /** @throws Error if a volume is declared, or another app uses it */
-async function assertDeletable(cluster: Cluster, volumes: string[], members: Found[], stack: string): Promise<void> {
+async function assertDeletable(
+  cluster: RunningCluster,
+  volumes: string[],
+  members: Found[],
+  stack: string,
+): Promise<void> {
   const declared = volumes.find((name) => Object.hasOwn(stackEnvironment(stack).blockVolumes, name));
   if (declared) {
     throw new Error(
@@ -71,7 +77,7 @@ async function assertDeletable(cluster: Cluster, volumes: string[], members: Fou
 }
 
 /** Removes members in reverse order, so that dependents stop first, and then the groups that are empty. */
-async function removeAll(cluster: Cluster, service: Service, members: readonly Found[]): Promise<void> {
+async function removeAll(cluster: RunningCluster, service: Service, members: readonly Found[]): Promise<void> {
   const { marathon } = cluster;
   for (const member of members.toReversed()) {
     const { kind, id } = member;
@@ -127,4 +133,9 @@ function uninstall(name: string, { environment, yes, deleteData }: UninstallOpti
     }
     return 0;
   });
+}
+
+/** Deletes a block volume. */
+function deleteBlockVolume({ name, outputs }: RunningCluster, volume: string): Promise<void> {
+  return new BlockStorage(machineAccess(name, outputs)).remove(volume);
 }

@@ -1,7 +1,7 @@
 import { poll } from "@drover/lib/poll";
+import { shellWord } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { seedScript } from "../../components/clouds/docker/seed-script";
-import { shellWord } from "../../operations/ssh/shell";
-import { machineTimeout } from "../../operations/ssh/timeouts";
 import { exec, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
 import { digestOf } from "./digest";

@@ -1,21 +1,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Login } from "@drover/lib/access";
 import { announceArgs } from "@drover/lib/pulumi/command";
-import {
-  type ClusterSettings,
-  environmentOfSettings,
-  permittedByStack,
-  withOverrides,
-} from "../../stacks/cluster-resources";
+import type { ClusterSettings } from "../../stacks/cluster-resources";
 import type { Environment } from "../../stacks/environment";
 import { passphraseAdvice } from "../config/decrypt";
+import { environmentIn } from "../config/environment";
 import { ExecError, type ExecOptions, exec } from "../host/exec";
 import { root } from "../host/paths";
-import { environmentIn, readEnvironmentFile } from "../host/preflight";
 import { hasCheckpoint, readCheckpoint } from "./checkpoint";
 import { pulumiEnv, toolPath } from "./pulumi-env";
-import { outputsIn } from "./state-outputs";
+import { type Outputs, outputsIn } from "./state";
 
 const minuteMs = 60_000;
 
@@ -68,12 +62,7 @@ export const isSetInCode = (stack: string, key: string): boolean =>
  * @throws ConfigurationError
  */
 export function stackEnvironment(stack: string): Environment {
-  const text = readFileSync(configFile(stack), "utf8");
-  const settings = programSettings.get(stack);
-  if (!settings?.overridden.length) return environmentIn(stack, text);
-  const source = readEnvironmentFile(stack, text);
-  const permitted = permittedByStack(stack, source.config, stack);
-  return environmentOfSettings({ ...settings, config: withOverrides(source.config, settings) }, permitted, source);
+  return environmentIn(stack, readFileSync(configFile(stack), "utf8"), undefined, programSettings.get(stack));
 }
 
 /** The project's stacks in a backend. */
@@ -101,34 +90,8 @@ export function dropEncryptionSalt(stack: string): void {
   if (kept !== text) writeFileSync(file, kept);
 }
 
-/** Creates the stack unless it exists. */
-export async function initStack(stack: string): Promise<void> {
-  if (await stackExists(stack)) return;
-  dropEncryptionSalt(stack);
-  await pulumi(["stack", "init", stack]);
-}
-
 /** The main cluster's outputs, including secrets. */
 export async function outputs(stack: string): Promise<Outputs> {
   const args = ["stack", "export", "--show-secrets", "-s", stack];
   return outputsIn((await readCheckpoint(stack)) ?? JSON.parse(await pulumi(args)));
-}
-
-/** The outputs of a cluster, as Pulumi stores them. */
-export interface Outputs {
-  endpoints: Record<string, string>;
-  machines: { hostname: string; role: "core" | "slave"; address: string; zone: string; instance: string }[];
-  /** The configured number. Members of scale sets are not in `machines`. */
-  slaves: number;
-  bastion?: { hostname: string; address: string; instance: string } | null;
-  /** The load balancer's IP address. */
-  frontDoorAddress: string;
-  zookeeper: string;
-  dnsServers: string[];
-  /** Releases up to 0.2.0 omit it, and have no such limits. */
-  taskLimits?: boolean;
-  /** The admin, and the read-only viewer. */
-  credentials: Login & { viewer: Login };
-  caCertificate: string;
-  ssh: { user: string; privateKey: string };
 }

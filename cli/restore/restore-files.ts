@@ -1,11 +1,11 @@
+import type { Backup } from "@drover/lib/backup/contents";
 import { formatBytes } from "@drover/lib/backup/format-bytes";
-import type { Backup } from "../../operations/backup/contents";
-import { displayPath, findSavedPath, listSavedFiles } from "../../operations/backup/saved-files";
-import { presentFolder, restoreSavedPath } from "../../operations/restore/single-files";
-import { clusterAccess } from "../backup/access";
+import { machineAccess } from "../backup/access";
+import { displayPath, findSavedPath, listSavedFiles } from "../backup/saved-files";
 import { runningOutputs } from "../cluster/outputs";
 import { say } from "../terminal/progress";
 import { confirmRestore } from "./confirm";
+import { presentFolder, restoreSavedPath } from "./single-files";
 
 /** Shows what the paths hold, prompts, and writes them back to their volumes. @returns the exit code */
 export async function restoreFiles(
@@ -21,7 +21,7 @@ export async function restoreFiles(
     throw new Error(`${whole.name} is a whole volume. Name a path in it, or use --volume, --shared-volume or --app.`);
   }
   const progress = (line: string) => say(`${stack}: ${line}`);
-  const context = { access: clusterAccess(stack, await runningOutputs(stack)), backup, progress };
+  const context = { access: machineAccess(stack, await runningOutputs(stack)), backup, progress };
   const lines: string[] = [];
   for (const saved of wanted) {
     let [count, bytes] = [0, 0];

@@ -1,10 +1,13 @@
+import { backupWarnings, summarizeBackups } from "@drover/lib/backup/status";
+import type { SshTarget } from "@drover/lib/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
-import { Cluster } from "../cluster/cluster";
+import { queryBackupService } from "../backup/service";
+import { RunningCluster } from "../cluster/cluster";
 import { allSlaves } from "../cluster/slave";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
-import { type Outputs, stackEnvironment } from "../pulumi/stack";
+import { stackEnvironment } from "../pulumi/stack";
+import type { Outputs } from "../pulumi/state";
 import type { Finding } from "../terminal/format";
-import { backupFinding } from "./backups";
 import { configurationFindings, slavesBehind } from "./configurations";
 import { checkCoreMachines, coreFindings, volumeFinding } from "./core-machines";
 import { certificatesFinding, routeFindings } from "./edge";
@@ -15,7 +18,7 @@ import { serviceFindings } from "./services";
 import { vitalsFindings } from "./vitals";
 
 /** The patch state of the bastion and the slaves. */
-async function checkOtherMachines(cluster: Cluster, timeoutMs: number) {
+async function checkOtherMachines(cluster: RunningCluster, timeoutMs: number) {
   const until = Date.now() + timeoutMs;
   const { name, outputs } = cluster;
   const slaves = (await allSlaves(cluster).catch(() => [])).map((slave) => sshTarget(name, outputs, slave));
@@ -28,7 +31,7 @@ async function checkOtherMachines(cluster: Cluster, timeoutMs: number) {
  * @param timeoutMs for each machine and service
  */
 export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 2_500): Promise<Finding[]> {
-  const cluster = new Cluster(stack, outputs, timeoutMs);
+  const cluster = new RunningCluster(stack, outputs, timeoutMs);
   const core = coreTargets(stack, outputs);
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
@@ -58,4 +61,20 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...(backup ? [backup] : []),
     ...patchFindings(stack, [...machines, ...others], new Date()),
   ];
+}
+
+/** The last successful backup. Fails if the next one is overdue or failed, or the service does not respond. */
+async function backupFinding(core: readonly SshTarget[], timeoutMs: number): Promise<Finding> {
+  const what = "backups";
+  try {
+    const { status } = await queryBackupService(core, timeoutMs);
+    const warnings = backupWarnings(status);
+    return {
+      what,
+      ok: warnings.length === 0,
+      text: [`${summarizeBackups(status)}${warnings.length ? "." : ""}`, ...warnings].join(" "),
+    };
+  } catch (error) {
+    return { what, ok: false, text: (error as Error).message };
+  }
 }

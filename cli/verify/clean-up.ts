@@ -1,12 +1,12 @@
 import { resourcePath } from "@drover/lib/marathon/client";
 import type { MarathonError } from "@drover/lib/marathon/error";
 import { sharedVolume } from "@drover/lib/shared-volume";
-import { execOn } from "../../operations/ssh/connection";
-import { shellCommand } from "../../operations/ssh/shell";
-import { machineTimeout } from "../../operations/ssh/timeouts";
+import { execOn } from "@drover/lib/ssh/connection";
+import { sudoScript } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { removeAndWait } from "../../operations/workloads/deployer";
-import { clusterAccess } from "../backup/access";
-import type { Cluster } from "../cluster/cluster";
+import { machineAccess } from "../backup/access";
+import type { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs } from "../jobs/jobs";
@@ -20,7 +20,7 @@ const script = `rm -rf ${sharedVolume.mountPoint}/${testName}
 docker volume ls --quiet --filter name=${testName}`;
 
 /** Removes everything that this run, or a killed one, has created. */
-export async function cleanUp(cluster: Cluster): Promise<void> {
+export async function cleanUp(cluster: RunningCluster): Promise<void> {
   for (const id of [`/${testName}`, groupedAppId]) await removeAndWait(cluster, id);
   await cluster.marathon
     .text("DELETE", resourcePath("groups", testName), { query: { force: "true" } })
@@ -33,7 +33,7 @@ export async function cleanUp(cluster: Cluster): Promise<void> {
   const [slave] = await slaveLogins(cluster);
   if (!slave) return;
   const target = sshTarget(cluster.name, cluster.outputs, slave);
-  const volumes = await execOn(target, shellCommand(["sudo", "sh", "-c", script]), machineTimeout(timeoutMs));
-  const storage = new BlockStorage(clusterAccess(cluster.name, cluster.outputs));
+  const volumes = await execOn(target, sudoScript(script, ""), machineTimeout(timeoutMs));
+  const storage = new BlockStorage(machineAccess(cluster.name, cluster.outputs));
   for (const volume of volumes.split("\n")) if (volume.startsWith(testName)) await storage.remove(volume);
 }

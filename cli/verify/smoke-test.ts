@@ -1,10 +1,10 @@
 import { get } from "@drover/lib/http/tunnel";
 import type { App } from "@drover/lib/marathon/types";
 import { retry } from "@drover/lib/poll";
-import { execOn } from "../../operations/ssh/connection";
-import { machineTimeout } from "../../operations/ssh/timeouts";
+import { execOn } from "@drover/lib/ssh/connection";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { awaitApp } from "../../operations/workloads/await-app";
-import type { Cluster } from "../cluster/cluster";
+import type { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs, runJob } from "../jobs/jobs";
@@ -25,7 +25,7 @@ export class SmokeTest {
   private app: App | undefined;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: RunningCluster,
     private readonly volumes: readonly VolumeKind[],
     private readonly progress: (line: string) => void,
   ) {}

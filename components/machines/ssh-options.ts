@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { scaledTimeout } from "@drover/lib/ready-timeout";
-import { hostKeyAlias } from "../../operations/ssh/known-hosts";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { adminUser } from "../../templates/machine/ssh";
-import { stateFolder } from "../local-setup";
+import { stateFolder } from "../build-record";
 
 /** The SSH files of all stacks. The path is relative, so that no host-specific path gets into the state. */
 export const sshFolder = join(stateFolder, "ssh");
@@ -16,8 +16,6 @@ export function keyFile(stack: string): string {
 export function knownHosts(stack: string): string {
   return join(sshFolder, `${stack}.known_hosts`);
 }
-
-export { hostKeyAlias };
 
 /** What `ssh` needs to reach a machine. */
 export interface SshLogin {

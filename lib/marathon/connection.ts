@@ -3,8 +3,6 @@ import type { LookupFunction } from "node:net";
 import { type Credentials, formatCredentials } from "../credentials";
 import { openRequest, readText } from "../http/client";
 
-export { readText };
-
 /** How to reach Marathon. */
 export interface ConnectionOptions {
   /** Base URLs such as `http://ops100:8080`. Any instance forwards to the leader. */
@@ -43,13 +41,13 @@ export function open(url: URL, options: ConnectionOptions, request: Request): Pr
 }
 
 /** A complete response. */
-export interface Answer {
+export interface TextResponse {
   status: number;
   body: string;
 }
 
 /** Sends a request and reads the whole response. */
-export async function exchange(url: URL, options: ConnectionOptions, request: Request): Promise<Answer> {
+export async function exchange(url: URL, options: ConnectionOptions, request: Request): Promise<TextResponse> {
   const response = await open(url, options, request);
   return { status: response.statusCode ?? 0, body: await readText(response) };
 }

@@ -1,15 +1,49 @@
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { lookup } from "node:dns";
-import { isIPv6, type Server } from "node:net";
+import { createServer, isIPv6, type Server, type Socket } from "node:net";
+import { FairShare } from "@drover/lib/fair-share";
 import type { Logger } from "@drover/lib/log";
 import { type DecodedPacket, decode, encode, type Packet } from "dns-packet";
 import { absolute, answerFromZone, emptyAnswer, isInDomain, RCODE, type Zone } from "./answer";
 import type { Config } from "./config";
 import { EncodedResponse, MAX_TCP_BYTES, udpLimit } from "./encoded-response";
 import { forward, resolversFor, type Transport } from "./forward";
-import { ResponseCache } from "./response-cache";
-import { tcpServer } from "./tcp-server";
+import { framed, messagesIn } from "./tcp-messages";
 import { VirtualNames } from "./virtual-names";
+
+const ID_BYTES = 2;
+/** Roughly what an entry's objects take on the heap, in addition to its query and response. */
+const ENTRY_BYTES = 500;
+const DEFAULT_MAX_BYTES = 4 * 1024 * 1024;
+
+/**
+ * The responses from one snapshot of the records. Decoding a query and encoding its response take longer than receiving
+ * and sending them. Two queries share a response only if all their bytes but the id are equal.
+ */
+export class ResponseCache {
+  private readonly responses = new Map<string, EncodedResponse>();
+  private bytes = 0;
+
+  constructor(private readonly maxBytes = DEFAULT_MAX_BYTES) {}
+
+  get(query: Buffer, transport: Transport): EncodedResponse | undefined {
+    return this.responses.get(keyOf(query, transport));
+  }
+
+  /** Empties a full cache, so that a flood of different names cannot exhaust the memory. */
+  set(query: Buffer, transport: Transport, response: EncodedResponse): void {
+    const bytes = ENTRY_BYTES + query.length + response.heldBytes;
+    if (this.bytes + bytes > this.maxBytes) {
+      this.responses.clear();
+      this.bytes = 0;
+    }
+    this.responses.set(keyOf(query, transport), response);
+    this.bytes += bytes;
+  }
+}
+
+/** `queryTimeoutMs` covers sending a response and receiving the whole next query. */
+const defaultLimits = { connections: 200, queryTimeoutMs: 30_000 };
 
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x80;
@@ -155,4 +189,35 @@ export class DnsServer {
 /** A FORMERR response with only a header. */
 function formatError(message: Buffer): Buffer {
   return encode({ type: "response", id: message.readUInt16BE(0), flags: RCODE.formatError });
+}
+
+/**
+ * DNS over TCP. The next query is read only after the previous response is written, so a client that does not read
+ * holds at most one response.
+ * @param answer returns undefined to send no response
+ */
+export function tcpServer(
+  answer: (query: Buffer, client: string) => Promise<Buffer | undefined>,
+  limits = defaultLimits,
+): Server {
+  const connections = new FairShare(limits.connections, ([oldest]) => oldest?.[0]);
+  const serve = async (socket: Socket) => {
+    const timer = setTimeout(() => socket.destroy(), limits.queryTimeoutMs);
+    socket.once("close", () => clearTimeout(timer));
+    for await (const query of messagesIn(socket)) {
+      if (socket.destroyed) return;
+      timer.refresh();
+      const message = await answer(query, socket.remoteAddress ?? "");
+      if (message) await new Promise((resolve) => socket.write(framed(message), resolve));
+    }
+  };
+  return createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    serve(socket).catch(() => socket.destroy());
+    connections.hold(socket, 1);
+  });
+}
+
+/** The transport decides how large a response may be. */
+function keyOf(query: Buffer, transport: Transport): string {
+  return transport + query.toString("latin1", ID_BYTES);
 }

@@ -1,4 +1,5 @@
 import { networkInterfaces } from "node:os";
+import { sendRequest } from "@drover/lib/http/client";
 import { metricsHandler } from "@drover/lib/http/metrics";
 import { type HttpServer, listen } from "@drover/lib/http/server";
 import type { Logger } from "@drover/lib/log";
@@ -9,9 +10,9 @@ import { generate } from "./generate";
 import { httpApi, type Served } from "./http-api";
 import { Masters } from "./masters";
 import { dnsMetrics } from "./metrics";
-import { isRecovering, withRecovered } from "./recovered";
-import type { State } from "./state";
-import { readState } from "./state-reader";
+import type { Framework, State } from "./state";
+
+const MAX_REDIRECTS = 3;
 
 const FIRST_RETRY_MS = 1_000;
 /** Changes trigger an immediate read, but reading may take at most this fraction of the time. */
@@ -159,4 +160,61 @@ function ownAddresses(host: string | undefined): string[] {
   return Object.values(networkInterfaces()).flatMap((list) =>
     (list ?? []).filter((entry) => entry.family === "IPv4" && !entry.internal).map((entry) => entry.address),
   );
+}
+
+/** True while some agents have not reregistered with a new leader, which therefore does not know their tasks. */
+function isRecovering({ recovered_slaves: recovered = [] }: State): boolean {
+  return recovered.length > 0;
+}
+
+/**
+ * Adds to a leader's state the previously known tasks of agents that have not reregistered; those tasks are still
+ * running. The master stops listing such an agent as recovered after `agent_reregister_timeout`.
+ */
+export function withRecovered(state: State, former: State): State {
+  const missing = new Set((state.recovered_slaves ?? []).map(({ id }) => id));
+  if (missing.size === 0) return state;
+  const kept = former.frameworks.map((framework) => ({
+    ...framework,
+    tasks: framework.tasks.filter((task) => missing.has(task.slave_id)),
+  }));
+  const tasksOf = (id: string) => kept.find((framework) => framework.id === id)?.tasks ?? [];
+  const isListed = ({ id }: Framework) => state.frameworks.some((framework) => framework.id === id);
+  return {
+    ...state,
+    slaves: [...state.slaves, ...former.slaves.filter(({ id }) => missing.has(id))],
+    frameworks: [
+      ...state.frameworks.map((framework) => ({ ...framework, tasks: [...framework.tasks, ...tasksOf(framework.id)] })),
+      ...kept.filter((framework) => framework.tasks.length > 0 && !isListed(framework)),
+    ],
+  };
+}
+
+/**
+ * Reads the leader's state. Tries each master in turn; standbys redirect to the leader.
+ * @throws Error with each master's failure if none returns a state with a leader
+ */
+async function readState(masters: readonly string[], config: Config, signal: AbortSignal): Promise<State> {
+  const reasons: string[] = [];
+  for (const master of masters) {
+    try {
+      const url = `${config.tls ? "https" : "http"}://${master}/master/state`;
+      const state = JSON.parse(await get(new URL(url), config, signal, MAX_REDIRECTS)) as State;
+      if (!state.leader) throw new Error("its state has no leader");
+      return state;
+    } catch (error) {
+      reasons.push(`${master}: ${(error as Error).message}`);
+    }
+  }
+  throw new Error(masters.length === 0 ? "no master is known" : reasons.join("; "));
+}
+
+async function get(url: URL, config: Config, signal: AbortSignal, redirectsLeft: number): Promise<string> {
+  const { credentials, tls, stateTimeoutSeconds } = config;
+  const auth = credentials && `${credentials.principal}:${credentials.secret}`;
+  const timeoutMs = stateTimeoutSeconds * 1000;
+  const { status, headers, body } = await sendRequest(url, { auth, ...tls, agent: false, signal, timeoutMs });
+  if (status === 200) return body;
+  if (status !== 307 || !headers.location || redirectsLeft === 0) throw new Error(`returned ${status}`);
+  return get(new URL(headers.location, url), config, signal, redirectsLeft - 1);
 }

@@ -2,16 +2,16 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { listBlockVolumes } from "@drover/lib/backup/block-volumes";
+import { readSecretsKey } from "@drover/lib/backup/definitions";
+import { FolderDestination, openFolder } from "@drover/lib/backup/folder";
+import { takeBackup } from "@drover/lib/backup/take-backup";
 import { secretsKeyFile, unseal } from "@drover/lib/sealed-secret";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { clusterAccess } from "../../cli/backup/access";
+import { machineAccess } from "../../cli/backup/access";
+import { queryBackupService } from "../../cli/backup/service";
 import { configFile } from "../../cli/pulumi/stack";
-import { listBlockVolumes } from "../../operations/backup/block-volumes";
-import { readSecretsKey } from "../../operations/backup/definitions";
-import { FolderDestination, openFolder } from "../../operations/backup/folder";
-import { queryBackupService } from "../../operations/backup/service";
-import { takeBackup } from "../../operations/backup/take-backup";
-import { restoreBlockVolume } from "../../operations/restore/write-volume";
+import { restoreBlockVolume } from "../../cli/restore/write-volume";
 import { removeVolume } from "./support/block-volume";
 import { pulumi, type RunOptions, run, succeeded } from "./support/cli";
 import { docker } from "./support/engine";
@@ -29,7 +29,7 @@ let cluster: LocalCluster;
 const drover = (args: string[], options?: RunOptions) => run("./drover", args, { timeoutSeconds: 540, ...options });
 const on = (hostname: string, command: string) =>
   onMachine(stack, cluster.outputs, hostname, command, { timeoutSeconds: 180 });
-const access = () => clusterAccess(stack, cluster.outputs);
+const access = () => machineAccess(stack, cluster.outputs);
 const slave = () => cluster.slaves().at(-1) ?? "";
 
 /** Runs a script in the volume `notes`. */

@@ -1,18 +1,18 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { listBlockVolumes } from "@drover/lib/backup/block-volumes";
+import { runScript } from "@drover/lib/backup/machine-access";
+import { slaveOf } from "@drover/lib/backup/persistent-volumes";
+import { Repository } from "@drover/lib/backup/repository";
+import { Restic } from "@drover/lib/backup/restic";
+import { VolumeRepository } from "@drover/lib/backup/volume-repository";
 import type { InstanceVolumes } from "@drover/lib/marathon/types";
 import { condaProgram } from "@drover/lib/test/programs";
+import { folderOf, overSsh } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { clusterAccess } from "../../cli/backup/access";
-import { runScript } from "../../operations/backup/access";
-import { listBlockVolumes } from "../../operations/backup/block-volumes";
-import { slaveOf } from "../../operations/backup/persistent-volumes";
-import { Repository } from "../../operations/backup/repository";
-import { Restic } from "../../operations/backup/restic";
-import { copySavedPath, findSavedPath } from "../../operations/backup/saved-files";
-import { VolumeRepository } from "../../operations/backup/volume-repository";
-import { folderOf, overSsh } from "../../operations/volumes/copy";
+import { machineAccess } from "../../cli/backup/access";
+import { copySavedPath, findSavedPath } from "../../cli/backup/saved-files";
 import { removeVolume } from "./support/block-volume";
 import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
@@ -39,7 +39,7 @@ const app = {
 
 let cluster: LocalCluster;
 
-const access = () => clusterAccess(stack, cluster.outputs);
+const access = () => machineAccess(stack, cluster.outputs);
 const drover = (...args: string[]) =>
   run("./drover", args, { timeoutSeconds: 400, env: { DROVER_BACKUP_PASSWORD: password } });
 const onSlave = (command: string) =>

@@ -38,13 +38,17 @@ it("the host has cgroup v2, AppArmor, and a current Docker with BuildKit and the
 });
 
 it("`npm run up` fills the image store, and starts a cluster", async () => {
-  await typed(`echo '  drover:readyTimeoutSeconds: "${readyTimeoutSeconds}"' >>stacks/Pulumi.ci.yaml; npm run up -- ci`);
+  await typed(
+    `echo '  drover:readyTimeoutSeconds: "${readyTimeoutSeconds}"' >>stacks/Pulumi.ci.yaml; npm run up -- ci`,
+  );
   expect(Number(await guest.run("sysctl --values fs.inotify.max_user_instances"))).toBeGreaterThanOrEqual(512);
 });
 
 it("the example app answers, and the cluster is healthy", async () => {
   await typed("./drover deploy apps/demo-nginx/app.json --timeout 1800");
-  expect(await typed("curl --silent --fail --insecure https://demo-nginx.ci.drover.localhost:8543/")).toContain("nginx");
+  expect(await typed("curl --silent --fail --insecure https://demo-nginx.ci.drover.localhost:8543/")).toContain(
+    "nginx",
+  );
   expect(await typed("./drover status --timeout 120")).toMatch(/: healthy$/m);
 });
 
@@ -56,7 +60,12 @@ it("a pod starts", async () => {
 });
 
 it("a command task cannot exceed its memory", async () => {
-  await typed("./drover deploy --timeout 10 - || true", { id: "hog", cmd: `sleep 15; ${holding(100)}`, cpus: 0.1, mem: 32 });
+  await typed("./drover deploy --timeout 10 - || true", {
+    id: "hog",
+    cmd: `sleep 15; ${holding(100)}`,
+    cpus: 0.1,
+    mem: 32,
+  });
   await until("the report", 900, async () => {
     const printed = await typed("./drover apps || true");
     ensure(printed.includes("out of memory"), printed);
@@ -71,5 +80,7 @@ it("AppArmor has denied nothing", async () => {
 it("`npm run down` removes the cluster", async () => {
   await typed("npm run down -- ci --yes");
   const labelled = "--quiet --filter label=drover.stack";
-  expect(await guest.run(`docker ps --all ${labelled}; docker volume ls ${labelled}; docker network ls ${labelled}`)).toBe("");
+  expect(
+    await guest.run(`docker ps --all ${labelled}; docker volume ls ${labelled}; docker network ls ${labelled}`),
+  ).toBe("");
 });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { readLocalSetUp } from "../../components/local-setup";
+import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
 import { Guest, hardwareAddressOf } from "./support/guest";
@@ -58,7 +58,7 @@ afterAll(() => {
 
 it("a new server gets its reserved address from the core machine", async () => {
   const { machines } = cluster;
-  const disks = { "/var/lib/docker": readLocalSetUp().store };
+  const disks = { "/var/lib/docker": readBuildRecord().store };
   guest = await Guest.bootQemu(machines, guestNumber, { system: "ready", disks, offersAddress: false });
   const lease = await guest.run("cat /run/systemd/netif/leases/*");
   expect(lease).toContain(`\nADDRESS=${machines.address(guestNumber)}\n`);

@@ -1,6 +1,6 @@
+import { agentFolder } from "@drover/lib/volumes/copy";
 import { beforeAll, expect, it } from "vitest";
-import { readLocalSetUp } from "../../components/local-setup";
-import { agentFolder } from "../../operations/volumes/copy";
+import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
 import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
@@ -35,7 +35,7 @@ const journal = () => ({
   upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
   container: {
     type: "DOCKER",
-    docker: { image: readLocalSetUp().images.haproxy },
+    docker: { image: readBuildRecord().images.haproxy },
     volumes: [
       { containerPath: "data", mode: "RW", persistent: { size: 1 } },
       { containerPath: "/var/lib/haproxy/data", hostPath: "data", mode: "RW" },
@@ -47,7 +47,9 @@ const journal = () => ({
 /** Waits until both volumes have recorded this many starts, and the cluster is healthy. */
 async function expectStarts(count: number): Promise<void> {
   await until(`${count} starts in both volumes`, 1800, async () => {
-    const lines = await slave.run(`sleep 10; cat ${agentFolder}/volumes/roles/keep/*/starts /mnt/gv0/keep/starts | wc -l`);
+    const lines = await slave.run(
+      `sleep 10; cat ${agentFolder}/volumes/roles/keep/*/starts /mnt/gv0/keep/starts | wc -l`,
+    );
     ensure(Number(lines) === 2 * count, `${lines} lines`);
     return true;
   });
@@ -63,7 +65,8 @@ beforeAll(async () => {
   const machines = await Machines.make("guest", true);
   cluster = new ExistingServersCluster(machines, ["ops100", "slave-000"], []);
   await relayMirror(machines);
-  const boot = (number: number) => Guest.bootQemu(machines, number, { system: "stock", disks: { "/disk/ssd": undefined } });
+  const boot = (number: number) =>
+    Guest.bootQemu(machines, number, { system: "stock", disks: { "/disk/ssd": undefined } });
   [core, slave] = await Promise.all([boot(0), boot(1)]);
   before = await onBoth(traces);
   configure();
@@ -71,7 +74,8 @@ beforeAll(async () => {
 inSteps(() => cluster?.remove());
 
 it("the servers have cgroup v2 and AppArmor, no Docker, and no route out", async () => {
-  const facts = "stat -f -c %T /sys/fs/cgroup; cat /sys/module/apparmor/parameters/enabled; ! type -p docker; ip route show default";
+  const facts =
+    "stat -f -c %T /sys/fs/cgroup; cat /sys/module/apparmor/parameters/enabled; ! type -p docker; ip route show default";
   expect(await onBoth(facts)).toEqual(["cgroup2fs\nY", "cgroup2fs\nY"]);
 });
 
@@ -87,7 +91,10 @@ it("`verify` passes", async () => {
 it("an update in place keeps the tasks, and reboots nothing", async () => {
   await shown("./drover", ["deploy", "-e", cluster.stack, "--timeout", "900", "-"], JSON.stringify(journal()));
   const [tasks, boots] = [await runningTasks(), await bootIds()];
-  configure({ slave: { cpus: 3, memoryMb: 1024, diskMb: 4000 }, limits: { zookeeper: { memoryMb: 256 }, chronos: { memoryMb: 300 } } });
+  configure({
+    slave: { cpus: 3, memoryMb: 1024, diskMb: 4000 },
+    limits: { zookeeper: { memoryMb: 256 }, chronos: { memoryMb: 300 } },
+  });
 
   await drover("up");
 

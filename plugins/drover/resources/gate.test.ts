@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { afterAll, beforeEach, expect, it, vi } from "vitest";
-import { CoreRoutes } from "../../../operations/quorum/core-routes";
-import { SshConnection, type SshTarget } from "../../../operations/ssh/connection";
+import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
+import { afterAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { CoreRoutes } from "../quorum/core-routes";
 import { unknown } from "../server/values";
 import { updateOf } from "../test/operation";
 import { gate as createGate, type GateInputs } from "./gate";
@@ -139,6 +140,14 @@ it("takes the members of a gate in older state from the run's configuration", as
   await expect(gate.remove?.(olds, quiet, updateOf(1))).rejects.toThrow("Resize the core without --target");
   await expect(gate.remove?.(olds, quiet)).rejects.toThrow("quorum members are unknown");
   await gate.remove?.(olds, quiet, { kind: "destroy" });
+});
+
+it("waits longer for a service when drover:readyTimeoutSeconds is raised", async () => {
+  useReadyTimeout(600);
+  onTestFinished(() => useReadyTimeout(300));
+  const inputs = { ...first("marathon"), timeoutSeconds: 0.6 };
+  leaderless = [ops1];
+  await expect(gate.update(inputs, { ...inputs, containerId: "b" }, quiet)).rejects.toThrow(") 2 s after its change");
 });
 
 it.each(["mesos-master", "marathon", "chronos"])("%s passes only when it has a leader", async (service) => {

@@ -1,12 +1,42 @@
 import { isDeepStrictEqual } from "node:util";
+import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
+import { sudoScript } from "@drover/lib/ssh/shell";
 import type { Operation } from "../../../operations/operation";
-import type { CoreRoutes } from "../../../operations/quorum/core-routes";
 import { type Quorum, quorumProblems } from "../../../operations/quorum/health";
-import { ReplacementLock } from "../../../operations/quorum/replacement-lock";
+import { waitUntilStable } from "../../../operations/quorum/stability";
 import { configuredSize, eraseMarkerFile, stores } from "../../../operations/quorum/stores";
-import { execOn, type SshTarget } from "../../../operations/ssh/connection";
+import type { CoreRoutes } from "../quorum/core-routes";
 import type { ResourceHandler } from "../server/resource";
 import { unknown } from "../server/values";
+
+/** Lets only one core machine be replaced at a time. */
+export class ReplacementLock {
+  /** The machine that is being replaced. It may look healthy until the moment it is deleted. */
+  private holder: string | undefined;
+
+  /**
+   * Waits until a machine may be replaced. There is no queue, because a broken machine must overtake those waiting for it.
+   * @param check returns the other machines' problems
+   * @throws Error with the last problems after the timeout
+   */
+  async acquire(
+    hostname: string,
+    check: () => Promise<string[]>,
+    timeoutMs: number,
+    report: (problems: string) => void,
+  ) {
+    const checkAll = async () => (this.holder ? [`${this.holder} is being recreated`] : check());
+    while (this.holder !== hostname) {
+      await waitUntilStable(checkAll, timeoutMs, report);
+      this.holder ??= hostname;
+    }
+  }
+
+  /** Call once the machine is recreated, so that its health checks are meaningful again. */
+  release(hostname: string): void {
+    if (this.holder === hostname) this.holder = undefined;
+  }
+}
 
 export interface QuorumGuardInputs extends Quorum {
   core: SshTarget[];
@@ -22,25 +52,25 @@ export interface QuorumGuardInputs extends Quorum {
 const boundContainers = "docker ps -aq --filter label=drover.machine 2>/dev/null";
 
 /** Stops the core services gracefully, so that leaders step down, and erases the disk if that was requested. */
-const stopScript = `sudo sh -euc '
+const stopScript = `
 bound=$(${boundContainers} || true)
 if [ -n "$bound" ]; then docker stop -t 30 $bound; else systemctl stop docker.socket docker; fi
 systemctl stop glusterd 2>/dev/null || true
 pkill -x glusterfsd || true
 pkill -x glusterfs || true
 [ ! -e ${eraseMarkerFile} ] || find /disk/ssd -mindepth 1 -maxdepth 1 ! -path ${eraseMarkerFile} -exec rm -rf {} +
-rm -f ${eraseMarkerFile}'`;
+rm -f ${eraseMarkerFile}`;
 
 /** Without a shared volume, glusterd may be installed but is not enabled. */
-const startScript = `sudo sh -euc '
+const startScript = `
 systemctl start --no-block docker
 ${boundContainers} | xargs -r docker start
-! systemctl is-enabled --quiet glusterd || systemctl start --no-block glusterd'`;
+! systemctl is-enabled --quiet glusterd || systemctl start --no-block glusterd`;
 const commandTimeoutMs = 10 * 60_000;
 
 async function onMachine({ core, hostname }: QuorumGuardInputs, script: string): Promise<void> {
   const machine = core.find((target) => target.hostname === hostname);
-  if (machine) await execOn(machine, script, commandTimeoutMs);
+  if (machine) await execOn(machine, sudoScript(script), commandTimeoutMs);
 }
 
 function withRoutes(inputs: QuorumGuardInputs, routes: CoreRoutes): QuorumGuardInputs {
@@ -73,14 +103,14 @@ async function hasLeftQuorum({ core, hostname }: QuorumGuardInputs, operation?: 
   return sizes.every((size) => size === staying.length);
 }
 
-type Guard = ResourceHandler<QuorumGuardInputs, object>;
+type GuardHandler = ResourceHandler<QuorumGuardInputs, object>;
 
 /** The two guards of core machines. They share a lock, so that only one machine is down at a time. */
-export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard: Guard } {
+export function coreGuards(routes: CoreRoutes): { quorumGuard: GuardHandler; earlyGuard: GuardHandler } {
   const order = new ReplacementLock();
 
   /** Lets a core machine be replaced only while the others are healthy without it. */
-  const quorumGuard: Guard = {
+  const quorumGuard: GuardHandler = {
     changed: (olds, news) => {
       const wanted = ({ core, members, machineId, volume, timeoutSeconds }: QuorumGuardInputs) => [
         ...[core, members, machineId, volume, timeoutSeconds],
@@ -122,7 +152,7 @@ export function coreGuards(routes: CoreRoutes): { quorumGuard: Guard; earlyGuard
    * The same guard with a route to its own machine only, so it exists as soon as that machine does. The other guard
    * returns only after all machines and services: after an interrupted update it is missing, or has stale host keys.
    */
-  const earlyGuard: Guard = {
+  const earlyGuard: GuardHandler = {
     ...quorumGuard,
     check(_olds, { core: [machine] }) {
       // Unknown in a preview.

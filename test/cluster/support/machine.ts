@@ -1,10 +1,11 @@
 import { Resolver } from "node:dns/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { SshConnection } from "@drover/lib/ssh/connection";
+import { hostKeyAlias } from "@drover/lib/ssh/known-hosts";
 import { root } from "../../../cli/host/paths";
-import type { Outputs } from "../../../cli/pulumi/stack";
-import { hostKeyAlias, knownHosts } from "../../../components/machines/ssh-options";
-import { SshConnection } from "../../../operations/ssh/connection";
+import type { Outputs } from "../../../cli/pulumi/state";
+import { knownHosts } from "../../../components/machines/ssh-options";
 
 interface CommandOptions {
   /** Default 30. */

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { disksByCloud } from "../../../operations/data/clouds";
 import { deletedData } from "../../../operations/data/losses";
 import { deletesMembers, unsupportedChange } from "../../../operations/drain/scale-set-change";
-import { type Summary, summarize } from "../../../operations/machine-config/summary";
+import { type Summary, summarize } from "../../../plugins/drover/machine-config/summary";
 import { blockVolume } from "../../../plugins/drover/resources/block-volume";
 import { coreSize } from "../../../plugins/drover/resources/core-size";
 import { glusterVolume } from "../../../plugins/drover/resources/gluster-volume";
@@ -15,7 +15,8 @@ import { type MachineChange, MachinePlan } from "../../../plugins/drover/server/
 import type { AnyHandler } from "../../../plugins/drover/server/serve";
 import { plain, unknown } from "../../../plugins/drover/server/values";
 import { isMachineType } from "../../../stacks/clouds";
-import { type ClusterSettings, environmentOfSettings } from "../../../stacks/cluster-resources";
+import type { ClusterSettings } from "../../../stacks/cluster-resources";
+import { environmentOfSettings } from "../../../stacks/reader";
 import type { ConfigPart } from "../../../templates/machine/config";
 import { replacedBy } from "../../mocks/cloud";
 import { build } from "../program";

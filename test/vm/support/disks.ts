@@ -1,7 +1,7 @@
 import { join } from "node:path";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
 import { exec } from "../../../cli/host/exec";
-import { shellCommand } from "../../../operations/ssh/shell";
 
 /** The stages of image/Dockerfile that are root file systems. */
 export type System = "server" | "stock" | "ready" | "workstation";

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
+import { execOn } from "@drover/lib/ssh/connection";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
-import { readLocalSetUp } from "../../../components/local-setup";
-import { execOn } from "../../../operations/ssh/connection";
-import { shellCommand } from "../../../operations/ssh/shell";
+import { readBuildRecord } from "../../../components/build-record";
 import { type Machines, owner } from "../../../plugins/drover/test/machines";
 import { until } from "../../cluster/support/until";
 import { buildStage, rootDisk, type System } from "./disks";
@@ -56,7 +56,7 @@ export class Guest {
     const disk = await rootDisk("server", hypervisor);
     return new Guest(machines, number).start([
       ...["--tmpfs=/memory:exec,size=3g", "--cap-add=SYS_PTRACE"],
-      ...[`--volume=${disk}:/disk:ro`, `--volume=${readLocalSetUp().store}:/store:ro`],
+      ...[`--volume=${disk}:/disk:ro`, `--volume=${readBuildRecord().store}:/store:ro`],
       ...[hypervisor, "boot-guest", machines.address(number), "2G", machines.publicKey],
     ]);
   }
@@ -75,7 +75,9 @@ f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.ga
     return new Guest(machines, number).start([
       ...(hasKvm() ? ["--device=/dev/kvm"] : []),
       `--volume=${root}:/disk:ro`,
-      ...disks.map(({ volume, label }) => (volume ? `--volume=${volume}:/disks/${label}:ro` : `--tmpfs=/disks/${label}:mode=755`)),
+      ...disks.map(({ volume, label }) =>
+        volume ? `--volume=${volume}:/disks/${label}:ro` : `--tmpfs=/disks/${label}:mode=755`,
+      ),
       ...[qemu, "boot-qemu", hardwareAddressOf(number), offersAddress ? machines.address(number) : ""],
       ...`${processor()} -smp ${cpus} -m ${memoryGb}G`.split(" "),
       ...Object.entries(credentials)

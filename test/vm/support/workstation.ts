@@ -1,11 +1,11 @@
 import { realpathSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
 import { exec } from "../../../cli/host/exec";
 import { cacheDir, root } from "../../../cli/host/paths";
 import { pulumiVersion } from "../../../cli/host/versions";
-import { readLocalSetUp } from "../../../components/local-setup";
-import { shellCommand } from "../../../operations/ssh/shell";
+import { readBuildRecord } from "../../../components/build-record";
 import { type Machines, owner } from "../../../plugins/drover/test/machines";
 import { buildStage, pipeDocker } from "./disks";
 import { Guest } from "./guest";
@@ -23,7 +23,9 @@ async function newVolume(machines: Machines, name: string): Promise<string> {
 /** A volume with a copy of this checkout, and the tools. */
 async function copyCheckout(machines: Machines, image: string): Promise<string> {
   const volume = await newVolume(machines, "checkout");
-  const npm = dirname(dirname(realpathSync((await exec("sh", ["-c", "command -v npm"], { timeoutMs: 10_000 })).trim())));
+  const npm = dirname(
+    dirname(realpathSync((await exec("sh", ["-c", "command -v npm"], { timeoutMs: 10_000 })).trim())),
+  );
   const pulumi = `${cacheDir}/pulumi-${pulumiVersion}`;
   const sources = { checkout: root, node: process.execPath, npm, [basename(pulumi)]: pulumi };
   const script = `mkdir /srv/bin /srv/cache /srv/drover
@@ -56,11 +58,19 @@ mkdir /tmp/images; cd /tmp/images; tar --extract
 find . -type f -name layer.tar -print0 | xargs -0 -n 1 -P 2 sh -c 'gzip -3 <"$0" >"$0.gz" && mv "$0.gz" "$0"'
 tar --create * | docker load --quiet
 kill $engine; wait $engine; kill $store; wait $store`;
-  const { postgis: _onDemand, ...images } = readLocalSetUp().images;
+  const { postgis: _onDemand, ...images } = readBuildRecord().images;
   await pipeDocker(
     ["save", ...Object.values(images)],
     [
-      ...["run", "--rm", "--interactive", "--network=none", "--tmpfs=/run:exec", "--cap-add=SYS_ADMIN", "--cap-add=NET_ADMIN"],
+      ...[
+        "run",
+        "--rm",
+        "--interactive",
+        "--network=none",
+        "--tmpfs=/run:exec",
+        "--cap-add=SYS_ADMIN",
+        "--cap-add=NET_ADMIN",
+      ],
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
       ...Object.entries(folders).map(([path, volume]) => `--volume=${volume}:${path}`),
       ...[image, "sh", "-ec", script],
