@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { BATCH_MS, EventBatcher } from "./event-batcher";
 
-let rereads;
-let batcher;
+let rereads: unknown[];
+let batcher: EventBatcher;
 
 const update = (appId, taskStatus) => batcher.handle({ eventType: "status_update_event", appId, taskStatus });
 
