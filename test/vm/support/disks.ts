@@ -18,8 +18,15 @@ export async function pipeDocker(from: readonly string[], to: readonly string[])
   await exec("bash", ["-o", "pipefail", "-c", pipeline], { timeoutMs: 900_000 });
 }
 
+const disks: Partial<Record<System, Promise<string>>> = {};
+
 /** The volume with a system's root disk. It is built once, and replaces the disks of earlier builds. */
-export async function rootDisk(system: System, hypervisor: string): Promise<string> {
+export function rootDisk(system: System, hypervisor: string): Promise<string> {
+  disks[system] ??= buildDisk(system, hypervisor);
+  return disks[system];
+}
+
+async function buildDisk(system: System, hypervisor: string): Promise<string> {
   const image = await buildStage(system);
   const id = await docker("image", "inspect", "--format={{.Id}}", image);
   const [volume, label] = [`drover-test-guest-${id.slice(-12)}`, `drover.cache=${system}-disk`];
