@@ -6,7 +6,7 @@ import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { Progress } from "../../operations/progress";
 import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
-import { checkSlaveProxies, marathonLeader } from "../../operations/ready/checks";
+import { checkSlaveProxies, marathonLeader, probeTimeoutMs } from "../../operations/ready/checks";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import { releaseTimeoutSeconds, releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import { type Maintenance, rootShell } from "./machine";
@@ -51,7 +51,7 @@ export function coreMaintenance(context: PatchContext, machine: SshTarget): Main
       machine.address,
       loadBalancerPolicy.ports.http,
       loadBalancerPolicy.probePath,
-      3_000,
+      probeTimeoutMs(),
     );
     if (status !== 200) throw new Error(`the ingress proxy on ${machine.hostname} returns HTTP ${status}`);
   };

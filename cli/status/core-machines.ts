@@ -70,7 +70,7 @@ async function checkMachine(
     return undefined;
   };
   const [zooKeeper, edge, list = "", vitals, reboot, configurations] = await Promise.all([
-    inTime(zooKeeperMode(dial, { hostname, address })),
+    inTime(zooKeeperMode(dial, { hostname, address }, timeoutMs)),
     inTime(edgeState(dial, address, timeoutMs)),
     connection.exec(listContainers, timeoutMs).catch(missing("containers")),
     connection

@@ -4,16 +4,14 @@ import { ClusterLink } from "@drover/lib/remote/link";
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import { type BrickHeal, parseHeal } from "../gluster/parse";
 import { GlusterServer } from "../gluster/server";
-import { zooKeeperMode } from "../ready/checks";
-
-const probeTimeoutMs = 3_000;
+import { probeTimeoutMs, zooKeeperMode } from "../ready/checks";
 
 /**
  * Why a master could not take over from another; undefined when its replicated log is recovered and it knows the leader.
  * Both are checked, because a master that cannot reach ZooKeeper still has its log.
  */
 export async function masterProblem(dial: Dial, { hostname, address }: Member): Promise<string | undefined> {
-  const request = (path: string) => get(dial, address, mesosMasterPort, path, probeTimeoutMs);
+  const request = (path: string) => get(dial, address, mesosMasterPort, path, probeTimeoutMs());
   try {
     const snapshot = await request("/metrics/snapshot");
     if (snapshot.status !== 200) return `the Mesos master on ${hostname} is not ready: HTTP ${snapshot.status}`;

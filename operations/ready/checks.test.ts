@@ -1,8 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
-import { expect, it, onTestFinished } from "vitest";
-import { checkSlaveProxies, slavesRegistered } from "./checks";
+import { PassThrough } from "node:stream";
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { checkSlaveProxies, slavesRegistered, zooKeeperMode } from "./checks";
 
 /** A mock master or proxy. */
 async function serve(respond: () => { status: number; body?: unknown }): Promise<number> {
@@ -30,4 +32,25 @@ it("reports a registered slave whose proxy is down, including a scale set member
   await expect(checkSlaveProxies(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 is not serving: ");
   ports["10.0.0.21"] = proxy;
   await checkSlaveProxies(dial, found);
+});
+
+it("a probe waits for a slow SSH login once drover:readyTimeoutSeconds is raised", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => {
+    vi.useRealTimers();
+    useReadyTimeout(300);
+  });
+  const server = () => new PassThrough({ transform: (_query, _encoding, done) => done() });
+  const probe = async () => {
+    const stream = server();
+    stream.push("Mode: standalone\n");
+    stream.push(null);
+    const dial = () => new Promise<PassThrough>((resolve) => setTimeout(resolve, 5_000, stream));
+    const mode = zooKeeperMode(dial, { hostname: "ops100", address: "10.0.0.10" }).catch(({ message }) => message);
+    await vi.advanceTimersByTimeAsync(5_000);
+    return mode;
+  };
+  expect(await probe()).toBe("ops100: no response within 3 s");
+  useReadyTimeout(900);
+  expect(await probe()).toBe("standalone");
 });

@@ -5,6 +5,7 @@ import { type Dial, get, type Member } from "@drover/lib/http/tunnel";
 import { findLeader } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
 import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 
@@ -21,11 +22,11 @@ export class NotReadyError extends Error {
   }
 }
 
-/** Short, because probes are retried. */
-const probeTimeoutMs = 3_000;
+/** Short, because probes are retried. It grows like that of the SSH login, which a tunnel's first probe includes. */
+export const probeTimeoutMs = (): number => machineTimeout(3_000);
 
 /** @throws Error that names `what` when the work exceeds the timeout */
-export function withTimeout<T>(what: string, work: Promise<T>, timeoutMs = probeTimeoutMs): Promise<T> {
+export function withTimeout<T>(what: string, work: Promise<T>, timeoutMs = probeTimeoutMs()): Promise<T> {
   return withDeadline(work, timeoutMs, new Error(`${what}: no response within ${timeoutMs / 1000} s`));
 }
 
@@ -48,11 +49,16 @@ function exchange(stream: Duplex, query: Buffer | string, isComplete: (received:
 }
 
 /** A ZooKeeper server's mode: `leader`, `follower` or `standalone`. @throws Error when it is not serving */
-export async function zooKeeperMode(dial: Dial, { hostname, address }: Member): Promise<string> {
-  const stream = await withTimeout(hostname, dial(address, zooKeeperPort));
+export async function zooKeeperMode(
+  dial: Dial,
+  { hostname, address }: Member,
+  timeoutMs = probeTimeoutMs(),
+): Promise<string> {
+  const stream = await withTimeout(hostname, dial(address, zooKeeperPort), timeoutMs);
   const response = await withTimeout(
     hostname,
     exchange(stream, "srvr", () => false),
+    timeoutMs,
   );
   const mode = /^Mode: (\w+)/m.exec(String(response))?.[1];
   if (!mode) throw new Error(String(response).trim() || "no response");
@@ -87,7 +93,7 @@ export async function slavesRegistered(
   slaves: readonly Member[],
   wanted: number,
 ): Promise<Member[]> {
-  const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", probeTimeoutMs);
+  const { status, body } = await get(dial, leader.address, mesosMasterPort, "/slaves", probeTimeoutMs());
   if (status !== 200)
     throw new NotReadyError(`Mesos on ${leader.hostname} returned HTTP ${status}`, leader.hostname, "mesos-master");
   const response = JSON.parse(body) as {
@@ -114,7 +120,7 @@ export async function slavesRegistered(
 export async function checkSlaveProxies(dial: Dial, slaves: readonly Member[]): Promise<void> {
   await Promise.all(
     slaves.map(async ({ hostname, address }) => {
-      const response = await get(dial, address, 80, HEALTH_PATH, probeTimeoutMs).catch((error: Error) => error);
+      const response = await get(dial, address, 80, HEALTH_PATH, probeTimeoutMs()).catch((error: Error) => error);
       if (response instanceof Error || response.status !== 200) {
         const reason = response instanceof Error ? response.message : `HTTP ${response.status}`;
         throw new NotReadyError(`the proxy on ${hostname} is not serving: ${reason}`, hostname, "haproxy");
@@ -152,7 +158,7 @@ async function checkLeader(
 ): Promise<void> {
   await Promise.all(
     core.map(async ({ hostname, address }) => {
-      const response = await get(dial, address, port, path, probeTimeoutMs).catch((error: Error) => error);
+      const response = await get(dial, address, port, path, probeTimeoutMs()).catch((error: Error) => error);
       if (response instanceof Error || response.status !== 200) {
         const reason = response instanceof Error ? response.message : `HTTP ${response.status}`;
         throw new NotReadyError(`${name} on ${hostname} has no leader: ${reason}`, hostname, container);
@@ -201,7 +207,7 @@ export async function checkLoadBalancer({ address, httpsPort, domain, caCertific
     servername: "",
     ca: caCertificate,
     agent: false,
-    timeoutMs: probeTimeoutMs,
+    timeoutMs: probeTimeoutMs(),
   }).catch((error: Error) => {
     throw notReady(`is not responding: ${error.message}`);
   });
