@@ -54,6 +54,7 @@ async function slavesByPriority(cluster: RunningCluster): Promise<Login[]> {
   return [...unregistered, ...registered];
 }
 
+/** Uses SSH, because the load balancer may be what is broken. */
 export async function collectFromCluster(stack: string, outputs: Outputs, diagnostics: Diagnostics): Promise<void> {
   const cluster = new RunningCluster(stack, outputs);
   const deadline = Date.now() + timeoutMs;

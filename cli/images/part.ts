@@ -1,4 +1,7 @@
-/** Third-party software in an image that does not come from a Debian package. */
+/**
+ * Third-party software in an image that does not come from a Debian package.
+ * Images list their own parts, because a scanner would miss bundled npm packages and copied libraries.
+ */
 export interface Part {
   /** Its package URL: `pkg:npm/ws@8.18.0`. */
   purl: string;

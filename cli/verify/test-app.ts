@@ -44,7 +44,10 @@ END
 exec haproxy -W -db -f /tmp/verify.cfg`;
 }
 
-/** @param run unique to this run, because Docker remembers a volume for as long as a container that used it exists */
+/**
+ * The app runs the slaves' own HAProxy image, so it needs no registry.
+ * @param run unique to this run, because Docker remembers a volume for as long as a container that used it exists
+ */
 function mounts(volume: VolumeKind, run: string) {
   const mount = { containerPath: folderOf(volume), mode: "RW" };
   switch (volume) {

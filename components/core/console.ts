@@ -15,7 +15,10 @@ import { httpHealth } from "./health";
 import { publicUrl, zooKeeperServers } from "./ports";
 import type { ServiceSpec } from "./service-spec";
 
-/** The web console, on each core machine. */
+/**
+ * The web console, on each core machine.
+ * It is not told the number of slaves, so scaling replaces nothing on the core machines.
+ */
 export function console(machine: PlannedCore, { environment }: CoreContext): ServiceSpec {
   const { core, chronos, backup, monitoring } = environment;
   const urls = (port: number, machines = core) => machines.map(({ address }) => `http://${address}:${port}`).join(",");

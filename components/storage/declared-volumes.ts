@@ -3,7 +3,10 @@ import { cloudFacts } from "../../stacks/clouds";
 import { ConfigurationError, type Environment } from "../../stacks/environment";
 import { invalidSetting } from "../../stacks/invalid-setting";
 
-/** A block volume that an environment declares. */
+/**
+ * A block volume that an environment declares.
+ * Slaves depend on it, so they release it before it is deleted.
+ */
 export interface PlannedVolume {
   name: string;
   sizeGb: number;

@@ -5,7 +5,10 @@ import { blockDrivers } from "./docker-volumes";
 
 const listFlag = { parse: (text: string) => text.split(",").filter(Boolean), initial: "" };
 
-/** Drover-specific Marathon and Chronos flags: only definitions listed as unconfined may request host access. */
+/**
+ * Drover-specific Marathon and Chronos flags: only definitions listed as unconfined may request host access.
+ * The schedulers reject the others, so that the user gets an error instead of a crash loop.
+ */
 export const confinementFlags = {
   confine_tasks: booleanFlag(false),
   unconfined: listFlag,

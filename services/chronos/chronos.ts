@@ -14,6 +14,7 @@ export interface Chronos {
 
 /**
  * Starts an instance, which serves HTTP and joins the leader election. It waits for ZooKeeper and Mesos to be available.
+ * An instance that loses ZooKeeper rejoins the election instead of exiting.
  * @throws Error if the port is in use
  */
 export async function startChronos(settings: Settings, log: Logger): Promise<Chronos> {

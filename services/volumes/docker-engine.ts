@@ -45,6 +45,7 @@ export function readDocker(socketPath: string | undefined, path: string, signal:
 /**
  * Queries this slave's Docker engine, read-only. Docker has no "starting" state, but it holds a container's lock from
  * before the first Mount call until the process runs. Inspecting a container waits for that lock; listing does not.
+ * The sources of Docker 20.10 and 28.2 lock in the same way.
  * @param socketPath without it every query fails
  */
 export function dockerEngine(socketPath: string | undefined): ActiveContainers {

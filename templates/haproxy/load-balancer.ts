@@ -20,6 +20,7 @@ export interface LoadBalancerOptions {
  * terminating TLS. A failed connection marks a proxy down until it passes its checks again, and is retried on another.
  * Connections to a dead machine close after 30 s without an ACK; `shutdown-sessions` would also kill the retried one.
  * Any change of this text replaces the load balancer of existing clusters, which drops requests.
+ * That is why it has no fallback servers.
  * @throws Error that names an invalid value
  */
 export function renderLoadBalancer(options: LoadBalancerOptions): string {

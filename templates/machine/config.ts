@@ -73,7 +73,6 @@ const each =
 
 export const reload = each("reload");
 export const restart = each("restart");
-export const drainAndRestart = each("drain");
 
 export const unitPath = (name: string): string => `/etc/systemd/system/${name}`;
 

@@ -141,7 +141,8 @@ export function rotatedTooFast(stream: Stream): Error {
 
 /**
  * A stream without an index, from an executor of an earlier release or from a task that has not started. Its files are
- * `stdout` and `stdout.1`, and only their contents show that they were rotated.
+ * `stdout` and `stdout.1`, and only their contents show that they were rotated. A rotation goes unnoticed if the files'
+ * sizes and first bytes repeat.
  */
 export class PlainSegments implements Segments {
   readonly isExact = false;

@@ -77,7 +77,10 @@ export interface SlaveContext {
   slaves: readonly Member[];
 }
 
-/** A slave is drained if the plan needs that. It works again when its agent has rejoined and its proxy serves. */
+/**
+ * A slave is drained if the plan needs that. It works again when its agent has rejoined and its proxy serves.
+ * Only the unit that needs the drain restarts. A reboot would take longer, and is left to `drover patch`.
+ */
 export function slaveGate(
   machine: MachineConfigurator,
   { environment, core, slaves }: SlaveContext,

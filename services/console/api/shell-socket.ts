@@ -34,6 +34,7 @@ function rejection({ headers }: Pick<IncomingMessage, "headers">): string | unde
 /**
  * Serves shells at `/api/shell/<app or pod>?task=<id>`. The WebSocket opens once the shell has started. Binary messages carry
  * input and output. A text message from the browser is the terminal size as JSON; one from the server is the close reason.
+ * Separate requests could reach different core machines. The shell is a Mesos session, so slaves need no further port or key.
  */
 export class ShellSockets {
   private readonly server = new WebSocketServer({ noServer: true, maxPayload: maxInputBytes });

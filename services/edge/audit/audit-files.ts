@@ -60,7 +60,10 @@ export class AuditFiles {
     return new Map(names.flatMap((name, index) => (found[index] ? [[name, found[index].size] as const] : [])));
   }
 
-  /** Points the proxy, which opens the link for every line, to a new file. */
+  /**
+   * Points the proxy, which opens the link for every line, to a new file.
+   * A request that spans the switch has no status.
+   */
   async rotate(): Promise<void> {
     const name = `${randomUUID()}.log`;
     const link = this.path(ownAuditFile);

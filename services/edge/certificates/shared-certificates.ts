@@ -11,7 +11,10 @@ const format: DataFormat = { service: "the route controller", version: 1 };
 /** The ordered certificates, by host name. */
 export type HostCertificates = Map<string, HostCertificate>;
 
-/** Certificates shared by all ingress proxies through ZooKeeper: one encrypted node per host name. */
+/**
+ * Certificates shared by all ingress proxies through ZooKeeper: one encrypted node per host name.
+ * If they have a newer format version, a controller keeps its installed certificates and orders none.
+ */
 export class SharedCertificates {
   private constructor(
     private readonly client: ZookeeperClient,
