@@ -1,7 +1,7 @@
 /** The maximum concurrent connections of a proxy that an edge manages. */
 export const proxyConnections = 2_500;
 
-/** Tracks each client address's connections and request rate across all frontends. */
+/** Tracks each client address's connections and request rate across all frontends. A reload resets them. */
 export const CLIENTS_TABLE = `
 backend clients
   stick-table type ip size 50k expire 30s store conn_cur,http_req_rate(1s)
