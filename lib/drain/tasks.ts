@@ -5,6 +5,7 @@ import { findService } from "../marathon/read-services";
 import type { Task } from "../marathon/types";
 import { withDeadline } from "../poll";
 import { mesosAgentPort } from "../ports";
+import { machineTimeout } from "../ssh/timeouts";
 import { verdictOf } from "../verdict/verdict";
 
 /** A task as its agent reports it. */
@@ -24,10 +25,11 @@ const requestTimeoutMs = 3_000;
 
 /** An agent's running and pending tasks. @throws Error when it does not respond */
 export async function tasksOn(dial: Dial, { hostname, address }: Member): Promise<AgentTask[]> {
-  const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', timeoutMs: requestTimeoutMs };
-  const timeout = new Error(`${hostname}: no response within ${requestTimeoutMs / 1000} s`);
+  const timeoutMs = machineTimeout(requestTimeoutMs);
+  const request = { method: "POST", path: "/api/v1", body: '{"type":"GET_TASKS"}', timeoutMs };
+  const timeout = new Error(`${hostname}: no response within ${timeoutMs / 1000} s`);
   const response = tunnelRequest(dial, address, mesosAgentPort, request);
-  const { status, body } = await withDeadline(response, requestTimeoutMs, timeout);
+  const { status, body } = await withDeadline(response, timeoutMs, timeout);
   if (status !== 200) throw new Error(`the agent on ${hostname} returned HTTP ${status}`);
   const { get_tasks } = JSON.parse(body) as { get_tasks: Record<string, MesosTask[] | undefined> };
   return ["pending_tasks", "queued_tasks", "launched_tasks"]

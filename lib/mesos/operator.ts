@@ -1,6 +1,7 @@
 import { type Dial, get, type Member, tunnelRequest } from "../http/tunnel";
 import { poll, retry } from "../poll";
 import { mesosMasterPort } from "../ports";
+import { machineTimeout } from "../ssh/timeouts";
 import type { Attribute, Offer, Resource } from "./types";
 
 /** An agent as the leading master reports it. */
@@ -75,7 +76,8 @@ export async function findLeader(dial: Dial, core: readonly Member[]): Promise<M
   const problems: string[] = [];
   for (const member of core) {
     try {
-      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", probeTimeoutMs);
+      const timeoutMs = machineTimeout(probeTimeoutMs);
+      const { status, body } = await get(dial, member.address, mesosMasterPort, "/metrics/snapshot", timeoutMs);
       const metrics = status === 200 ? (JSON.parse(body) as Record<string, number>) : {};
       if (metrics["master/elected"] === 1 && metrics["registrar/log/recovered"] === 1) return member;
       problems.push(`${member.hostname} is not the leader`);
@@ -95,7 +97,7 @@ export class MesosOperator {
   constructor(
     private readonly dial: Dial,
     private readonly core: readonly Member[],
-    private readonly leaderTimeoutMs = defaultLeaderTimeoutMs,
+    private readonly leaderTimeoutMs = machineTimeout(defaultLeaderTimeoutMs),
   ) {}
 
   /** A slave's agent, whose hostname is the slave's address. Undefined when it is unregistered or unreachable. */
@@ -177,7 +179,7 @@ export class MesosOperator {
     const send = async () => {
       try {
         this.leader ??= await findLeader(this.dial, this.core);
-        const request = { method: "POST", path: "/api/v1", body, timeoutMs: requestTimeoutMs };
+        const request = { method: "POST", path: "/api/v1", body, timeoutMs: machineTimeout(requestTimeoutMs) };
         const { status, body: text } = await tunnelRequest(this.dial, this.leader.address, mesosMasterPort, request);
         if (status === 200) return (text === "" ? undefined : JSON.parse(text)) as T;
         if (status >= 400 && status < 500) throw new MesosRejection(type, status, text);
