@@ -4,6 +4,7 @@ import type { Dial } from "@drover/lib/http/tunnel";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { type ConnectionOptions, exchange, open, type TextResponse } from "@drover/lib/marathon/connection";
 import { wordsOf } from "@drover/lib/marathon/error";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { MesosRole } from "@drover/lib/verdict/verdict";
 
 /** The services behind the load balancer, by their name in the stack's `endpoints`. */
@@ -28,7 +29,7 @@ export class ClusterApi {
     readonly name: string,
     readonly endpoints: Readonly<Record<string, string>>,
     private readonly connection: ConnectionOptions,
-    private readonly timeoutMs = defaultTimeoutMs,
+    private readonly timeoutMs = machineTimeout(defaultTimeoutMs),
   ) {
     this.marathon = new MarathonClient({ ...connection, timeoutMs });
   }

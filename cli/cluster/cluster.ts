@@ -18,13 +18,15 @@ export class RunningCluster extends ClusterApi {
   ) {
     const { credentials, endpoints, caCertificate, frontDoorAddress } = outputs;
     const connection = connectionTo({ endpoints, ca: caCertificate, address: frontDoorAddress });
+    // First, because it applies the environment's `drover:readyTimeoutSeconds`.
+    const core = coreTargets(name, outputs);
     super(
       name,
       endpoints,
       { ...connection, credentials: { user: credentials.username, password: credentials.password } },
       timeoutMs,
     );
-    this.link = new ClusterLink(coreTargets(name, outputs));
+    this.link = new ClusterLink(core);
   }
 
   override machineName(address: string): string {

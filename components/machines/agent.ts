@@ -1,4 +1,5 @@
 import { mesosAgentPort } from "@drover/lib/ports";
+import { scaledTimeout } from "@drover/lib/ready-timeout";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
 import { mesosAgent, mesosPrograms, tasksCgroup } from "../../templates/cloud-init/mesos-agent";
 import { proxyVariables } from "../../templates/cloud-init/mirrors";
@@ -54,7 +55,8 @@ export function agentPart(
     // Time to pull a large image.
     MESOS_EXECUTOR_REGISTRATION_TIMEOUT: "5mins",
     // A restarted agent kills the executors that have not reconnected by then. The default, 2 s, fails on a busy slave.
-    MESOS_EXECUTOR_REREGISTRATION_TIMEOUT: "5secs",
+    // Mesos allows at most 15 s.
+    MESOS_EXECUTOR_REREGISTRATION_TIMEOUT: `${Math.min(15, scaledTimeout(5, environment.readyTimeoutSeconds))}secs`,
     // At start, Docker waits 15 s for the volume driver for each exited container with a volume.
     MESOS_DOCKER_REMOVE_DELAY: "1mins",
     MESOS_RESOURCES: mesosResources(environment.slave),

@@ -1,5 +1,6 @@
 import type { Dial, Member } from "../http/tunnel";
 import type { MesosOperator } from "../mesos/operator";
+import { machineTimeout } from "../ssh/timeouts";
 import { type AgentTask, tasksOn } from "./tasks";
 
 /** An agent restarts in a second or two. One that is unresponsive for this long has nothing left to drain. */
@@ -30,7 +31,8 @@ export class AgentWatch {
 
   /** Decides from the earlier calls of {@link tasks}. @throws Error when no master responds either */
   async isDead(): Promise<boolean> {
-    if (this.unresponsiveSinceMs === undefined || Date.now() - this.unresponsiveSinceMs < deadAfterMs) return false;
+    if (this.unresponsiveSinceMs === undefined || Date.now() - this.unresponsiveSinceMs < machineTimeout(deadAfterMs))
+      return false;
     // Our own tunnel may be down. The agent is dead only if it stays unresponsive after a master has responded.
     await this.mesos.agentOf(this.slave).catch((error: Error) => {
       throw new Error(

@@ -168,7 +168,9 @@ export class MesosOperator {
       this.recoveringSinceMs =
         !isListed && recovered_agents?.length ? (this.recoveringSinceMs ?? Date.now()) : undefined;
       return (
-        (this.recoveringSinceMs === undefined || Date.now() - this.recoveringSinceMs > reregisterTimeoutMs) && agents
+        (this.recoveringSinceMs === undefined ||
+          Date.now() - this.recoveringSinceMs > machineTimeout(reregisterTimeoutMs)) &&
+        agents
       );
     };
     return (await poll(list, { timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs })) ?? [];

@@ -1,6 +1,7 @@
 import { type TunnelResponse, tunnelRequest } from "../http/tunnel";
 import { chronosPort } from "../ports";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { ClusterLink } from "./link";
 import { withMarathon } from "./marathon";
 
@@ -28,7 +29,12 @@ export async function withChronos<T>(
   const link = new ClusterLink(core);
   try {
     return await work(async (method, path, body) => {
-      const request = { method, path, timeoutMs, ...(body && { body: JSON.stringify(body) }) };
+      const request = {
+        method,
+        path,
+        timeoutMs: machineTimeout(timeoutMs),
+        ...(body && { body: JSON.stringify(body) }),
+      };
       let lastError = new Error("no Chronos instance is running");
       for (const [address, instancePort] of addresses) {
         try {

@@ -6,14 +6,16 @@ import type { TextResponse } from "../marathon/connection";
 import { findLeader } from "../mesos/operator";
 import { marathonPort, mesosMasterPort } from "../ports";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { ClusterLink } from "./link";
 
 const electionTimeoutMs = 30_000;
+const requestTimeoutMs = 10_000;
 const pollMs = 250;
 
 /** Repeats a request while a new leader loads its state, as after every update of the core. That is safe for any method. */
 async function retryDuringElection(send: () => Promise<TextResponse>): Promise<TextResponse> {
-  const deadline = Date.now() + electionTimeoutMs;
+  const deadline = Date.now() + machineTimeout(electionTimeoutMs);
   for (;;) {
     const answer = await send();
     // Releases before 0.2.0 say "just been elected".
@@ -31,9 +33,11 @@ export function connectToMarathon(
   routes?: () => readonly SshTarget[],
 ): MarathonAccess & { link: ClusterLink } {
   const link = new ClusterLink(routes ?? core);
+  const timeoutMs = machineTimeout(requestTimeoutMs);
   const marathon = new MarathonClient({
+    timeoutMs,
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
-    exchange: ({ hostname, pathname, search }, { method, body, timeoutMs }) =>
+    exchange: ({ hostname, pathname, search }, { method, body }) =>
       retryDuringElection(() =>
         tunnelRequest(link.dial, hostname, marathonPort, {
           method,
@@ -46,7 +50,7 @@ export function connectToMarathon(
   const machineName = (address: string) => core.find((machine) => machine.address === address)?.hostname ?? address;
   const readRoles = async () => {
     const { address } = await findLeader(link.dial, core);
-    return JSON.parse((await get(link.dial, address, mesosMasterPort, "/roles", 10_000)).body);
+    return JSON.parse((await get(link.dial, address, mesosMasterPort, "/roles", timeoutMs)).body);
   };
   return { marathon, link, machineName, readRoles };
 }
