@@ -32,13 +32,11 @@ import { updateArgs } from "../pulumi/update-args";
 import { assertNotRecovering } from "../recover/journal";
 import { assertRotationStepIsSafe, retireSealingKey } from "../rotation/check-step";
 import { setUpImages, setUpPulumi, setUpTools } from "../setup";
-import { checkLoadBalancer } from "../status/load-balancer";
+import { checkAfterUpdate } from "../status/load-balancer";
 import { renderClusterSummary } from "../status/summary";
 import { kernelDevices } from "../steps/kernel-devices";
 import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
-
-const probeTimeoutMs = 3_000;
 
 export function addUp(drover: Command): void {
   drover
@@ -162,7 +160,11 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   }
   forgetReplacement(stack);
   const values = await outputs(stack);
-  const endpoint = await checkLoadBalancer(values, probeTimeoutMs);
-  process.stdout.write(renderClusterSummary(stack, values, `load balancer ${endpoint.text}`));
-  return 0;
+  const { text, isDown } = await checkAfterUpdate(values, isLocal);
+  process.stdout.write(renderClusterSummary(stack, values, `load balancer ${text}`));
+  if (!isDown) return 0;
+  process.stderr.write(
+    `\n${stack} matches its environment file, but is not serving. For the cause, run: drover status ${stack}\n`,
+  );
+  return exitCodes.failed;
 }

@@ -2,6 +2,8 @@ import { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { open } from "@drover/lib/marathon/connection";
+import { poll } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 import type { Outputs } from "../pulumi/state";
@@ -40,6 +42,26 @@ export async function checkLoadBalancer(
   } catch (error) {
     return { isHealthy: false, text: `is unreachable: ${(error as Error).message}` };
   }
+}
+
+/**
+ * Checks the load balancer after an update. Pulumi checks only what it changes, so a cluster that was down may still be.
+ * @param isOnHost otherwise no response proves nothing: DNS or `drover:access.webFrom` may exclude this host
+ * @param waitMs how long an election or a proxy's health check may take
+ */
+export async function checkAfterUpdate(
+  outputs: Outputs,
+  isOnHost: boolean,
+  waitMs = machineTimeout(30_000),
+): Promise<{ text: string; isDown: boolean }> {
+  let result = { text: "", isDown: true };
+  const isSettled = async () => {
+    const { isHealthy, text, certificate } = await checkLoadBalancer(outputs, machineTimeout(3_000));
+    result = { text, isDown: !isHealthy && (isOnHost || certificate !== undefined) };
+    return !result.isDown;
+  };
+  await poll(isSettled, { timeoutMs: waitMs, intervalMs: 1_000 });
+  return result;
 }
 
 const dayOf = (date: Date) => date.toISOString().slice(0, 10);
