@@ -108,6 +108,8 @@ export default defineConfig({
         env: { DROVER_TEST_INTERNAL_AUTH: "true" },
         globalSetup: testCluster,
       }),
+      // The cluster has the host's cgroup version. A guest adds v2 where that is v1.
+      serial("cgroup-v2", 1200, { include: ["test/vm/user-mode-slave.test.ts"] }),
 
       project("engine-long", 480, { include: [longEngine] }),
       project("long-parallel", 360, { include: selfContained }),
@@ -131,7 +133,7 @@ export default defineConfig({
         setupFiles: newClusterAfterFailure,
       }),
       // Guests with a kernel of their own. They need the host alone.
-      serial("vm", 7200, { include: ["test/vm/**/*.test.ts"] }),
+      serial("vm", 7200, { include: ["test/vm/**/*.test.ts"], env: { DROVER_TEST_FULL_SIZE: "yes" } }),
       serial("openstack", 300, {
         include: ["test/openstack/**/*.test.ts"],
         globalSetup: "test/openstack/support/control-plane.ts",

@@ -27,7 +27,7 @@ const inTurn = (...pools: Pool[]): Phase[] => pools.map((pool) => ({ pool }));
 const standardTier = [
   ...inTurn(["unit"]),
   { pool: ["engine", "integration"], background: ["program"] },
-  ...inTurn(["browser"], ["cluster"]),
+  ...inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
 ];
 const longFiles = inTurn(long, ["cluster-long"]);
 const longTier = [...longFiles, ...inTurn(["upgrade"], ["workloads"], ["faults"], ["openstack"])];
