@@ -74,10 +74,13 @@ async function expectIntact(size: number): Promise<void> {
     expect(modes.filter((mode) => mode.includes("Mode: follower"))).toHaveLength(size - 1);
     return true;
   });
-  expect((await on("ops100", "gluster pool list")).match(/onnected/g)).toHaveLength(size);
   const files = async (hostname: string, folder: string) =>
     (await on(hostname, `cat ${folder}/mark*/deep/file`)).trim().split("\n");
-  expect(await files("slave-001", "/mnt/gv0")).toEqual(markers);
+  await until("all peers, and the markers on a slave", 120, async () => {
+    expect((await on("ops100", "gluster pool list")).match(/\bConnected/g)).toHaveLength(size);
+    expect(await files("slave-001", "/mnt/gv0")).toEqual(markers);
+    return true;
+  });
   for (const { hostname } of core.slice(0, 3)) expect(await files(hostname, brickFolder), hostname).toEqual(markers);
 }
 

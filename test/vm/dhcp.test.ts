@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
-import { Guest, hardwareAddressOf } from "./support/guest";
+import { Guest, hardwareAddressOf, resolverOf } from "./support/guest";
 import { inSteps, readyTimeoutSeconds, shown } from "./support/steps";
 
 const repository = mkdtempSync(join(tmpdir(), "drover-network-"));
@@ -20,7 +20,8 @@ const drover = (command: string, ...words: string[]) => shown("./drover", [comma
 
 function configure(slaves: number): void {
   const configRepository = { url: `git://${cluster.machines.gateway}/` };
-  cluster.configure({ slaves: String(slaves), configRepository, dhcp: "true", readyTimeoutSeconds });
+  const dns = { forwarders: [resolverOf(cluster.machines, guestNumber)] };
+  cluster.configure({ slaves: String(slaves), configRepository, dns, dhcp: "true", readyTimeoutSeconds });
 }
 
 /** Serves a repository with the guest's reservation. It names no router, so the guest has no route out. */
@@ -46,7 +47,11 @@ beforeAll(async () => {
   const machines = await Machines.make("guest");
   cluster = new ExistingServersCluster(machines, ["ops100", "slave-000", "slave-001"], []);
   serveReservation(machines);
-  for (const number of [coreNumber, 1]) await machines.bootOwned(number).then(() => cluster.seedImages(number));
+  for (const number of [coreNumber, 1]) {
+    await machines.bootOwned(number);
+    await cluster.seedImages(number);
+    await machines.run(number, "until systemctl is-active --quiet ssh; do sleep 0.2; done");
+  }
   configure(1);
   await drover("up");
 });

@@ -46,13 +46,14 @@ const journal = () => ({
 
 /** Waits until both volumes have recorded this many starts, and the cluster is healthy. */
 async function expectStarts(count: number): Promise<void> {
-  await until(`${count} starts in both volumes`, 1800, async () => {
-    const lines = await slave.run(
+  const lines = await until(`${count} starts in both volumes`, 1800, async () => {
+    const found = await slave.run(
       `sleep 10; cat ${agentFolder}/volumes/roles/keep/*/starts /mnt/gv0/keep/starts | wc -l`,
     );
-    ensure(Number(lines) === 2 * count, `${lines} lines`);
-    return true;
+    ensure(Number(found) >= 2 * count, `${found} lines`);
+    return Number(found);
   });
+  expect(lines).toBe(2 * count);
   await until("a healthy cluster", 1800, () => drover("status", "--timeout", "120"));
 }
 
@@ -107,7 +108,7 @@ it("an update in place keeps the tasks, and reboots nothing", async () => {
 
 it("`patch` boots a new kernel on both, and the volumes keep their data", async () => {
   const [old = ""] = await onBoth("uname -r");
-  await drover("patch", "--keep-level");
+  expect((await drover("patch", "--keep-level")).output).toContain("slave-000: drained");
   const newest = await core.run("linux-version list | linux-version sort | tail -n 1");
   expect(newest).not.toBe(old);
   expect(await onBoth("uname -r")).toEqual([newest, newest]);
@@ -121,6 +122,7 @@ it("after a power cut, the cluster and the task return by themselves", async () 
 
 it("AppArmor has denied nothing", async () => {
   for (const log of await onBoth("journalctl --quiet _TRANSPORT=kernel _TRANSPORT=audit")) {
+    expect(log).toContain('apparmor="STATUS"');
     expect(log).not.toContain('apparmor="DENIED"');
   }
 });

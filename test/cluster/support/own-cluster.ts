@@ -90,8 +90,11 @@ export class ExistingServersCluster {
 
   /** Removes the cluster and its machines, whatever their state. */
   async remove(): Promise<void> {
-    await npm("down", [this.stack, "--yes"]);
-    rmSync(configFile(this.stack), { force: true });
-    await this.machines.remove();
+    try {
+      await npm("down", [this.stack, "--yes"], { timeoutSeconds: 900 });
+    } finally {
+      rmSync(configFile(this.stack), { force: true });
+      await this.machines.remove();
+    }
   }
 }

@@ -26,6 +26,9 @@ export interface QemuOptions {
 
 export const hardwareAddressOf = (number: number) => `52:54:00:00:00:${String(number).padStart(2, "0")}`;
 
+/** The address of a guest's resolver, which knows only outside.example.test. */
+export const resolverOf = (machines: Machines, number: number): string => machines.address(number + 100);
+
 /** Lets the guests of a network use Debian's package mirror. It is their only way out. */
 export async function relayMirror(machines: Machines): Promise<void> {
   await docker(
@@ -38,7 +41,6 @@ export async function relayMirror(machines: Machines): Promise<void> {
 export class Guest {
   private readonly container: string;
   private readonly login;
-  /** The address of a resolver that knows only outside.example.test. */
   readonly resolver: string;
 
   private constructor(
@@ -46,7 +48,7 @@ export class Guest {
     private readonly number: number,
   ) {
     this.container = machines.name(number + 100);
-    this.resolver = machines.address(number + 100);
+    this.resolver = resolverOf(machines, number);
     this.login = machines.target(number, owner);
   }
 

@@ -1,8 +1,12 @@
+import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import { afterAll, beforeEach } from "vitest";
 import { type CommandResult, run, succeeded } from "../../cluster/support/cli";
 
 /** The largest `drover:readyTimeoutSeconds`. Emulation needs it. */
 export const readyTimeoutSeconds = "3600";
+
+// The tests' own logins to guests are as slow as Drover's.
+useReadyTimeout(Number(readyTimeoutSeconds));
 
 /** Runs a command that must succeed, and prints its progress. */
 export const shown = (command: string, args: readonly string[], input?: string): Promise<CommandResult> =>
