@@ -27,7 +27,7 @@ export function addInit(drover: Command): void {
   const command: Command = drover.command("init");
   command
     .description(
-      "Create an environment file, and a Pulumi project if the folder has none. Without arguments, a new project gets the environment `local`. On Docker, a free subnet and ports are chosen. On a cloud, the account is checked but not changed.",
+      "Create an environment file, and a Pulumi project if the folder has none. Without arguments, a new project gets the environment `local`. On Docker, a free subnet and ports are chosen. On a cloud, the account is checked, and nothing is left in it.",
     )
     .usage(`[--cloud <${clouds.join("|")}> <name> [answers]] [--ci [name]]`)
     // The options are the questions, which cli/init/ parses.

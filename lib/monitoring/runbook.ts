@@ -7,7 +7,8 @@ export interface RunbookEntry {
 /** One entry for each alert. The console serves them at /runbook, and docs/monitoring.md has the same text. */
 export const runbook = {
   QuorumLost: {
-    meaning: "ZooKeeper has no majority. Apps keep running, but nothing can be deployed or restarted.",
+    meaning:
+      "ZooKeeper has no majority. Apps without block volumes keep running, but nothing can be deployed or restarted.",
     steps: [
       "Find the failed core machines with `drover status`.",
       "Start them or repair their network. Do not replace one until the majority is back.",
