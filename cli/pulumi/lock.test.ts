@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { expect, it, onTestFinished } from "vitest";
+import { Server } from "node:net";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { platforms, requireOn, stubPlatform } from "../host/test/other-hosts";
 import { withStackLock } from "./lock";
 
@@ -35,4 +36,13 @@ it.each(platforms)(
 it("explains an unsupported platform before it takes the lock", async () => {
   stubPlatform("win32");
   await expect(withStackLock(stack, async () => "done")).rejects.toThrow("this is Windows: use WSL2");
+});
+
+it("takes the lock on macOS, which has no abstract sockets", async () => {
+  stubPlatform("darwin");
+  const listen = vi.spyOn(Server.prototype, "listen").mockImplementation(() => {
+    throw Object.assign(new Error("listen EINVAL"), { code: "EINVAL" });
+  });
+  onTestFinished(() => listen.mockRestore());
+  await expect(withStackLock(stack, async () => "done")).resolves.toBe("done");
 });

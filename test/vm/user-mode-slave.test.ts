@@ -130,6 +130,20 @@ it("an agent restart keeps all tasks", async () => {
   await succeeded(drover("status", "--timeout", "60"));
 });
 
+it("the agent survives an out-of-memory kill in its cgroup, which has no limit on processes", async () => {
+  const group = "/sys/fs/cgroup/system.slice/mesos-agent.service";
+  const agent = "systemctl show --property=ActiveState,MainPID,NRestarts mesos-agent";
+  const before = await guest.run(agent);
+  // The temporary limit keeps the hog from stalling the whole slave.
+  await guest.run(`limit() { systemctl set-property --runtime mesos-agent MemoryMax=$1; }
+trap 'limit infinity' EXIT
+limit $(($(cat ${group}/memory.current) + (64 << 20)))
+(echo 0 >${group}/cgroup.procs; echo 1000 >/proc/self/oom_score_adj; exec perl -e '$x = q(a); $x x= 1000 << 20') || true
+timeout 60 sh -c 'until journalctl --unit mesos-agent | grep -q "OOM killer"; do sleep 1; done'`);
+  expect(await guest.run(agent)).toBe(before);
+  expect(await guest.run(`cat ${group}/pids.max`)).toBe("max");
+});
+
 describe("task limits", () => {
   let trial: LimitsTrial;
   beforeAll(async () => {
