@@ -130,7 +130,7 @@ it("an agent restart keeps all tasks", async () => {
   await succeeded(drover("status", "--timeout", "60"));
 });
 
-it("the agent survives an out-of-memory kill in its cgroup, which has no limit on processes", async () => {
+inFullSize("the agent survives an out-of-memory kill in its cgroup, which has no limit on processes", async () => {
   const group = "/sys/fs/cgroup/system.slice/mesos-agent.service";
   const agent = "systemctl show --property=ActiveState,MainPID,NRestarts mesos-agent";
   const before = await guest.run(agent);
