@@ -1,5 +1,9 @@
-import { expect, it } from "vitest";
-import { progressOf, summaryOf } from "./update";
+import { rmSync, writeSync } from "node:fs";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { runPulumi } from "../terminal/run";
+import { progressOf, runUpdate, summaryOf, updateLog } from "./update";
+
+vi.mock("../terminal/run");
 
 const begun = `Updating (local):
 
@@ -41,4 +45,22 @@ it("folds the lines about machines in a summary, and leaves other diagnostics al
   expect(summaryOf(diagnostics([...slaves, ...errors]))).toBe(
     diagnostics(["slave-000 to slave-002: restart edge (domain)", ...errors]),
   );
+});
+
+it("repeats the progress of a long step once a minute", async () => {
+  const stack = "selftest-progress";
+  vi.useFakeTimers();
+  const [printed] = [process.stderr, process.stdout].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
+  onTestFinished(() => {
+    vi.useRealTimers();
+    vi.restoreAllMocks();
+    rmSync(updateLog(stack));
+  });
+  vi.mocked(runPulumi).mockImplementation(async (_args, log) => {
+    writeSync(log, begun);
+    await vi.advanceTimersByTimeAsync(150_000);
+    return 0;
+  });
+  await runUpdate(stack, ["up"]);
+  expect(printed.mock.calls).toEqual(Array(3).fill([expect.stringContaining("2 done; ready:")]));
 });

@@ -7,6 +7,9 @@ import { foldMachines } from "./machine-plan";
 
 const progressIntervalMs = 5_000;
 
+/** Installing packages on a slow machine changes nothing in the output for minutes. */
+const repeatAfterMs = 60_000;
+
 /** Pulumi's full output of the last update that ran without a terminal. */
 export function updateLog(stack: string): string {
   return join(stateDir, `update-${stack}.log`);
@@ -52,11 +55,12 @@ export async function runUpdate(stack: string, args: readonly string[]): Promise
   if (process.stdout.isTTY) return runPulumi(quietArgs);
   const file = updateLog(stack);
   const log = openSync(file, "w", 0o600);
-  let reported = "";
+  let reported = { progress: "", atMs: Date.now() };
   const timer = setInterval(() => {
     const progress = progressOf(readFileSync(file, "utf8"));
-    if (progress !== reported) say(`${stack}: ${progress}`);
-    reported = progress;
+    if (progress === reported.progress && Date.now() - reported.atMs < repeatAfterMs) return;
+    say(`${stack}: ${progress || "still running"}`);
+    reported = { progress, atMs: Date.now() };
   }, progressIntervalMs);
   const code = await runPulumi(quietArgs, log).finally(() => {
     clearInterval(timer);
