@@ -20,7 +20,7 @@ const configure = (changes: object = {}) =>
   cluster.configure({ dns: { forwarders: [core.resolver] }, readyTimeoutSeconds, ...changes });
 
 /** What a set-up changes, apart from the packages. */
-const traces = `cat /etc/resolv.conf /etc/nsswitch.conf; readlink /etc/resolv.conf; id drover 2>&1 || true
+const traces = `cat /etc/hosts /etc/resolv.conf /etc/nsswitch.conf; readlink /etc/resolv.conf; id drover 2>&1 || true
 find /etc /opt /usr/local /var/lib /disk/ssd -xdev -iname '*drover*' -not -path '/var/lib/systemd/*'
 grep -E ' /(mnt|disk|var/lib/drover)' /proc/mounts | cut -d ' ' -f 2; ls /sys/class/net
 iptables-save 2>/dev/null | grep DROVER || true; systemctl list-units --failed --plain --no-legend`;
@@ -130,4 +130,6 @@ it("AppArmor has denied nothing", async () => {
 it("`down` leaves the servers as they were", async () => {
   await drover("down", "--yes");
   expect(await onBoth(traces)).toEqual(before);
+  // The package stays installed, and the next cluster needs its files.
+  expect(await core.run("ls /var/lib/glusterd")).toBe("groups\nhooks");
 });

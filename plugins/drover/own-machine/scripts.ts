@@ -154,7 +154,8 @@ done </proc/mounts | sort -r | sed 's/\\\\/&0/g' | while read -r target; do umou
 pkill -KILL -u ${adminUser}
 userdel --remove --force ${adminUser} 2>/dev/null
 { listed file; listed creates; } | xargs rm -rf ${words(bootstrap)}
-[ ! -s $at/folders ] || xargs rm -rf <$at/folders
+# A package that was installed later may own a folder that the cluster created.
+for folder in $(cat $at/folders 2>/dev/null); do dpkg-query --search "$folder" >/dev/null 2>&1 || rm -rf "$folder"; done
 if [ -L /var/lib/glusterd ]; then
   # Delete the peers' entries. Write in place, because the file may be a mount.
   awk '!(NF == 2 && $1 == $2 && $1 ~ /^[0-9.]+$/)' /etc/hosts >$at/hosts && cat $at/hosts >/etc/hosts
