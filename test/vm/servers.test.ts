@@ -66,9 +66,10 @@ beforeAll(async () => {
   const machines = await Machines.make("guest", true);
   cluster = new ExistingServersCluster(machines, ["ops100", "slave-000"], []);
   await relayMirror(machines);
-  const boot = (number: number) =>
-    Guest.bootQemu(machines, number, { system: "stock", disks: { "/disk/ssd": undefined } });
-  [core, slave] = await Promise.all([boot(0), boot(1)]);
+  const boot = (number: number, cpus: number) =>
+    Guest.bootQemu(machines, number, { system: "stock", cpus, disks: { "/disk/ssd": undefined } });
+  // The idle core's health checks alone use up one emulated CPU.
+  [core, slave] = await Promise.all([boot(0, 2), boot(1, 1)]);
   before = await onBoth(traces);
   configure();
 });
