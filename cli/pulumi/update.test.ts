@@ -1,5 +1,6 @@
-import { rmSync, writeSync } from "node:fs";
+import { mkdirSync, rmSync, writeSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { stateDir } from "../host/paths";
 import { runPulumi } from "../terminal/run";
 import { progressOf, runUpdate, summaryOf, updateLog } from "./update";
 
@@ -49,6 +50,7 @@ it("folds the lines about machines in a summary, and leaves other diagnostics al
 
 it("repeats the progress of a long step once a minute", async () => {
   const stack = "selftest-progress";
+  mkdirSync(stateDir, { recursive: true });
   vi.useFakeTimers();
   const [printed] = [process.stderr, process.stdout].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
   onTestFinished(() => {
