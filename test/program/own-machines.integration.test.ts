@@ -55,8 +55,9 @@ it("readyTimeoutSeconds above its default extends the units' timeouts in proport
       /timeout (\d+) /.exec(files.get(`${units}/volumes.service`) ?? "")?.[1],
       files.get(`${units}/drover-shared-volume.service.d/50-drover-timeout.conf`),
       /USAGE_TIMEOUT_SECONDS=(\d+)/.exec(files.get("/etc/drover/volumes.env") ?? "")?.[1],
+      /REREGISTRATION_TIMEOUT=(\w+)/.exec(files.get("/etc/drover/mesos-agent.env") ?? "")?.[1],
     ];
   };
-  expect(await timeoutsWith("20")).toEqual(["120", undefined, undefined]);
-  expect(await timeoutsWith("3000")).toEqual(["1200", "[Service]\nTimeoutStartSec=900\n", "70"]);
+  expect(await timeoutsWith("20")).toEqual(["120", undefined, undefined, "5secs"]);
+  expect(await timeoutsWith("3000")).toEqual(["1200", "[Service]\nTimeoutStartSec=900\n", "70", "15secs"]);
 });
