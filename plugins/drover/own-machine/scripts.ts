@@ -173,6 +173,8 @@ fi
 [ ! -L $at/before/etc/resolv.conf ] || rm /etc/resolv.conf
 cp -a $at/before/. /
 systemctl daemon-reload
+# It has adopted the name servers and the search domain of the cluster's resolv.conf.
+systemctl try-restart systemd-resolved 2>/dev/null
 if [ -e $at/ran-docker ]; then
   systemctl restart docker
 else
