@@ -27,9 +27,12 @@ const kinds = ["docker", "command", "pod"] as const;
 let folder: string;
 let cluster: ExistingServersCluster;
 let guest: Guest;
+let ownersResolver: string;
 
 const drover = (command: string, ...words: string[]) =>
   run("./drover", [command, "-e", cluster.stack, ...words], { timeoutSeconds: 1200 });
+
+const resolverSettings = "resolvectl dns; resolvectl domain; cat /etc/resolv.conf /etc/nsswitch.conf";
 
 const lookUp = "getent ahostsv4 leader.mesos outside.example.test | awk '/STREAM/ { print $1 }'";
 
@@ -66,6 +69,7 @@ beforeAll(async () => {
     Guest.bootUserMode(machines, 1),
     machines.bootOwned(0).then(() => cluster.seedImages(0)),
   ]);
+  ownersResolver = await guest.run(resolverSettings);
   cluster.configure({ dns: { forwarders: [guest.resolver] }, readyTimeoutSeconds: "900" });
   await succeeded(drover("up"));
 });
@@ -187,4 +191,9 @@ docker exec writer sh -c 'echo kept >/data/file'`);
 
 it("AppArmor has denied nothing", async () => {
   expect(await guest.run("dmesg")).not.toContain('apparmor="DENIED"');
+});
+
+it("`down` gives the slave its own resolver back", async () => {
+  await succeeded(drover("down", "--yes"));
+  expect(await guest.run(resolverSettings)).toBe(ownersResolver);
 });
