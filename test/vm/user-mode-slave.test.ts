@@ -135,7 +135,7 @@ it("an agent restart keeps all tasks", async () => {
 });
 
 inFullSize("the agent survives an out-of-memory kill in its cgroup, which has no limit on processes", async () => {
-  const group = "/sys/fs/cgroup/system.slice/mesos-agent.service";
+  const group = `/sys/fs/cgroup${await guest.run("systemctl show --value --property=ControlGroup mesos-agent")}`;
   const agent = "systemctl show --property=ActiveState,MainPID,NRestarts mesos-agent";
   const before = await guest.run(agent);
   // The temporary limit keeps the hog from stalling the whole slave.
