@@ -2,9 +2,13 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { blockStoreFolder, loopControl } from "@drover/lib/block-volume";
+import { shellCommand } from "@drover/lib/ssh/shell";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
+import { comingDisks } from "../../stacks/clouds/cloud";
+import { unitWord } from "../../templates/cloud-init/unit";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
 import { Guest, hardwareAddressOf, resolverOf } from "./support/guest";
 import { inSteps, readyTimeoutSeconds, shown } from "./support/steps";
@@ -78,4 +82,25 @@ it("it joins as a slave, and runs a task", async () => {
   const app = { id: "leased", cmd: "exec sleep 7777", cpus: 0.1, mem: 32, constraints };
   await shown("./drover", ["deploy", "-e", cluster.stack, "-"], JSON.stringify(app));
   expect(await guest.run("pgrep --count --exact --full 'sleep 7777'")).toBe("1");
+});
+
+// The kernel of user-mode Linux panics in this test.
+it("a mounted ext4 volume grows under its running container", async () => {
+  // Existing servers have no block storage. The driver gets loop devices, and the privileges that it has on a cloud.
+  const store = `--volume=${blockStoreFolder}:${blockStoreFolder}`;
+  const options = [...comingDisks, `--device=${loopControl}`, store, "--env=VOLUMES_BACKEND=loop"].map(unitWord);
+  await guest.run(`modprobe loop
+${shellCommand(["sed", "-i", `s|--pid=host|& ${options.join(" ")}|`, "/etc/systemd/system/volumes.service"])}
+systemctl daemon-reload; systemctl restart volumes
+docker volume create --driver=rexray --opt=size=1 --opt=fs=ext4 growing
+docker run --detach --name=writer --network=none --volume=growing:/data nginx:latest sleep 900
+docker exec writer sh -c 'echo kept >/data/file'`);
+  const fill = "docker exec writer fallocate --length 1500M /data/large";
+  await expect(guest.run(fill)).rejects.toThrow("No space left on device");
+
+  const grown = await guest.run("docker exec volumes node /usr/local/lib/drover/volumes.cjs grow growing 2");
+
+  expect(grown).toBe("growing has 2 GB now");
+  expect(await guest.run(`${fill}; docker exec writer cat /data/file`)).toBe("kept");
+  await guest.run("docker rm --force writer");
 });

@@ -1,13 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { blockStoreFolder, loopControl } from "@drover/lib/block-volume";
-import { shellCommand } from "@drover/lib/ssh/shell";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
-import { comingDisks } from "../../stacks/clouds/cloud";
-import { unitWord } from "../../templates/cloud-init/unit";
 import { run, succeeded } from "../cluster/support/cli";
 import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
@@ -167,26 +163,6 @@ describe("task limits", () => {
   inFullSize("a task without a memory limit is stopped by that of all tasks together", () => protectsServices(trial));
   it("meanwhile a neighbouring app loses no request, and the agent does not restart", () => trial.expectUndisturbed());
   inFullSize("a task and its limit survive the agent's restart", () => survivesAgentRestart(trial));
-});
-
-inFullSize("a mounted ext4 volume grows under its running container", async () => {
-  // Existing servers have no block storage. The driver gets loop devices, and the privileges that it has on a cloud.
-  const store = `--volume=${blockStoreFolder}:${blockStoreFolder}`;
-  const options = [...comingDisks, `--device=${loopControl}`, store, "--env=VOLUMES_BACKEND=loop"].map(unitWord);
-  await guest.run(`modprobe loop
-${shellCommand(["sed", "-i", `s|--pid=host|& ${options.join(" ")}|`, "/etc/systemd/system/volumes.service"])}
-systemctl daemon-reload; systemctl restart volumes
-docker volume create --driver=rexray --opt=size=1 --opt=fs=ext4 growing
-docker run --detach --name=writer --network=none --volume=growing:/data ${image} sleep 900
-docker exec writer sh -c 'echo kept >/data/file'`);
-  const fill = "docker exec writer fallocate --length 1500M /data/large";
-  await expect(guest.run(fill)).rejects.toThrow("No space left on device");
-
-  const grown = await guest.run("docker exec volumes node /usr/local/lib/drover/volumes.cjs grow growing 2");
-
-  expect(grown).toBe("growing has 2 GB now");
-  expect(await guest.run(`${fill}; docker exec writer cat /data/file`)).toBe("kept");
-  await guest.run("docker rm --force writer");
 });
 
 it("AppArmor has denied nothing", async () => {
