@@ -25,10 +25,11 @@ export interface LoadBalancerState {
 export async function checkLoadBalancer(
   { endpoints, caCertificate, frontDoorAddress }: Outputs,
   timeoutMs: number,
+  skipsDns = false,
 ): Promise<LoadBalancerState> {
   const url = new URL(HEALTH_PATH, endpoints.frontDoor);
   // No DNS record can point a .localhost name at the cluster, which need not be on this host.
-  const lookup = url.hostname.endsWith(".localhost") ? fixedLookup(frontDoorAddress) : undefined;
+  const lookup = skipsDns || url.hostname.endsWith(".localhost") ? fixedLookup(frontDoorAddress) : undefined;
   try {
     // A resumed TLS session has no certificate.
     const request = { method: "GET", timeoutMs, agent: false } as const;
@@ -56,7 +57,7 @@ export async function checkAfterUpdate(
 ): Promise<{ text: string; isDown: boolean }> {
   let result = { text: "", isDown: true };
   const isSettled = async () => {
-    const { isHealthy, text, certificate } = await checkLoadBalancer(outputs, machineTimeout(3_000));
+    const { isHealthy, text, certificate } = await checkLoadBalancer(outputs, machineTimeout(3_000), isOnHost);
     result = { text, isDown: !isHealthy && (isOnHost || certificate !== undefined) };
     return !result.isDown;
   };
