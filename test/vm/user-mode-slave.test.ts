@@ -71,7 +71,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await cluster?.remove();
+  await cluster?.discard();
   rmSync(folder, { recursive: true });
 });
 
@@ -169,7 +169,7 @@ it("AppArmor has denied nothing", async () => {
   expect(await guest.run("dmesg")).not.toContain('apparmor="DENIED"');
 });
 
-it("`down` gives the slave its own resolver back", async () => {
+inFullSize("`down` gives the slave its own resolver back", async () => {
   await succeeded(drover("down", "--yes"));
   expect(await guest.run(resolverSettings)).toBe(ownersResolver);
 });

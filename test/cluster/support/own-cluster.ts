@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
-import { configFile, outputs } from "../../../cli/pulumi/stack";
+import { configFile, outputs, pulumi, stackExists } from "../../../cli/pulumi/stack";
 import { readBuildRecord } from "../../../components/build-record";
 import { seedScript } from "../../../components/clouds/docker/seed-script";
 import { buildDebian12Machine } from "../../../images/machine/test/debian-12";
@@ -86,6 +86,17 @@ export class ExistingServersCluster {
 
   async frontDoor(): Promise<PublicEndpoint> {
     return new PublicEndpoint(await outputs(this.stack));
+  }
+
+  /** Like `remove`, but does not uninstall Drover from the machines first, which takes most of a minute. */
+  async discard(): Promise<void> {
+    try {
+      if (await stackExists(this.stack)) {
+        await pulumi(["stack", "rm", "--force", "--yes", "--preserve-config", this.stack]);
+      }
+    } finally {
+      await this.remove();
+    }
   }
 
   /** Removes the cluster and its machines, whatever their state. */
