@@ -1,5 +1,7 @@
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { afterAll, afterEach, type RunnerTask } from "vitest";
+import { configFile } from "../../../cli/pulumi/stack";
 import { run } from "./cli";
 import { stack } from "./environment";
 import { resetCluster, unfinishedMarker } from "./shared-cluster";
@@ -10,14 +12,20 @@ import { resetCluster, unfinishedMarker } from "./shared-cluster";
 const hasPassed = (task: RunnerTask): boolean =>
   task.type === "suite" ? task.tasks.every(hasPassed) : task.result?.state === "pass";
 
+/** The environments that a file has created besides the shared one. */
+const ownStacks = (): string[] =>
+  readdirSync(dirname(configFile(stack))).flatMap((file) => /^Pulumi\.(selftest-.+)\.yaml$/.exec(file)?.[1] ?? []);
+
 if (existsSync(unfinishedMarker)) await resetCluster();
 writeFileSync(unfinishedMarker, "");
 
 // The cluster's logs are deleted with it.
 afterEach(async ({ task }) => {
   if (task.result?.state !== "fail") return;
-  const { code, stdout, output } = await run("./drover", ["diagnose", stack]);
-  console.log(code === 0 ? `diagnostics: ${stdout.trim()}` : `no diagnostics: ${output}`);
+  for (const name of [stack, ...ownStacks()]) {
+    const { code, stdout, output } = await run("./drover", ["diagnose", name]);
+    console.log(code === 0 ? `diagnostics of ${name}: ${stdout.trim()}` : `no diagnostics of ${name}: ${output}`);
+  }
 });
 
 // It runs after the file's own hooks, and not at all if one of them fails.
