@@ -209,6 +209,12 @@ await_unit() {
   return 1
 }
 
+# Docker may still create the container of an interrupted start, whose name then makes the next start fail.
+await_second_start() { await_unit "$1" >/dev/null 2>&1 || { restart "$1" && await_unit "$1"; }; }
+
+# systemd restarts a unit with any unit that it requires.
+was_restarted_already() { systemctl show --value --property=Requires "$1" | tr ' ' '\n' | grep -xFf $undo/watched >/dev/null; }
+
 # Replaces files atomically. The first argument is the folder that has them.
 place() {
   local from=$1 path folder
@@ -309,7 +315,8 @@ take_action() {
     timeout "$timeout" systemctl reload-or-restart "$unit" || { report_failure "$unit" "cannot be reloaded"; return 1; }
   else
     echo "$unit" >>$undo/watched
-    restart "$unit" && await_unit "$unit"
+    restart "$unit" || return
+    if was_restarted_already "$unit"; then await_second_start "$unit"; else await_unit "$unit"; fi
   fi
 }
 
@@ -371,9 +378,7 @@ roll_back() {
     if [ "$method $unit" = "reload drover-shared-volume.service" ] && systemctl is-active --quiet "$unit"; then continue; fi
     if [ "$method" = reload ]; then timeout "$timeout" systemctl reload-or-restart "$unit" || status=1
     elif ! restart "$unit"; then status=1
-    elif has_line $undo/watched "$unit"; then
-      # Docker may still create a container for the failing unit, whose name then makes the first start fail.
-      await_unit "$unit" >/dev/null 2>&1 || { restart "$unit" && await_unit "$unit"; } || status=1
+    elif has_line $undo/watched "$unit"; then await_second_start "$unit" || status=1
     fi
   done < <(lines $undo/taken | tac | awk '!seen[$2]++')
   # A unit that stopped because one that it requires had failed does not start by itself.

@@ -27,6 +27,18 @@ WantedBy=multi-user.target
   return { name, files: [{ path: file, content: text }], units: { [`${name}.service`]: unit }, check, ...more };
 }
 
+const base = (exit: number | string): ConfigPart => ({
+  name: "base",
+  units: {
+    "base.service": `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c 'exit ${exit}'\n[Install]\nWantedBy=multi-user.target\n`,
+  },
+});
+
+const requiresBase = {
+  path: "/etc/systemd/system/two.service.d/base.conf",
+  content: "[Unit]\nRequires=base.service\nAfter=base.service\n",
+};
+
 const slaveParts = (...parts: ConfigPart[]) => [
   ...baseParts,
   fetchKeys(catchUpKeys(seeds, "slave")),
@@ -129,16 +141,6 @@ describe("an update", () => {
   });
 
   it("starts the units that stopped with the failed one", async () => {
-    const base = (exit: number): ConfigPart => ({
-      name: "base",
-      units: {
-        "base.service": `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c 'exit ${exit}'\n[Install]\nWantedBy=multi-user.target\n`,
-      },
-    });
-    const requiresBase = {
-      path: "/etc/systemd/system/two.service.d/base.conf",
-      content: "[Unit]\nRequires=base.service\nAfter=base.service\n",
-    };
     const others = [
       service("one", "1"),
       service("old", "1"),
@@ -154,6 +156,25 @@ describe("an update", () => {
     });
 
     expect(await started("two")).toBe("start 1");
+  });
+
+  it("starts a unit again if its restart collides with the one that a required unit has caused", async () => {
+    const failsOnce = {
+      ...requiresBase,
+      content: `${requiresBase.content}[Service]\nExecStartPre=sh -c '! rm /run/taken'\n`,
+    };
+    // Between the two restarts, as Docker does when it finishes creating the container of an interrupted start.
+    const takesName = service("old", "2", { check: "test -s /run/two.log && touch /run/taken" });
+
+    await change([
+      base("00"),
+      service("one", "1"),
+      takesName,
+      service("two", "2"),
+      { name: "needs", files: [failsOnce] },
+    ]);
+
+    expect(await machines.run(slave, "test ! -e /run/taken && systemctl is-active two")).toBe("active");
   });
 
   it("removes a part with its unit and what it has created, and restores a file of the machine's owner", async () => {
