@@ -46,6 +46,7 @@ type Behaviour = (task: SimulatedTask, ageSeconds: number) => Partial<TaskStatus
 
 const works: Behaviour = (_, age) => (age < 2 ? { state: "TASK_RUNNING", healthy: age === 1 || undefined } : undefined);
 const neverStarts: Behaviour = () => undefined;
+const staysStarting: Behaviour = (_, age) => (age === 0 ? { state: "TASK_STARTING" } : undefined);
 const endsWith =
   (status: Partial<TaskStatus>, seconds = 1): Behaviour =>
   (task, age) =>
@@ -186,8 +187,18 @@ const ways: Way[] = [
     way: "pulls its image forever",
     slave: neverStarts,
     cause: "image-pull",
-    says: /pull the image shop\/web:1, for \d+ s/,
+    says: /to start the task, which may have to pull the image shop\/web:1, for \d+ s/,
     only: withImage,
+  },
+  {
+    way: "has its image and is slow to start",
+    slave: staysStarting,
+    ...{ cause: "rollout", says: /waiting for \S+ to start the container, for \d+ s/, only: ["Docker app"] },
+  },
+  {
+    way: "is starting, which includes its executor's pull",
+    slave: staysStarting,
+    ...{ cause: "image-pull", says: /may have to pull the image shop\/web:1, for \d+ s/, only: ["pod"] },
   },
   {
     way: "is given up during its pull",
@@ -328,6 +339,19 @@ async function expectProblem({ cause, says }: Pick<Way, "cause" | "says">): Prom
   const alerting = metrics.find((metric) => metric.name === "drover_marathon_problem")?.value;
   expect(alerting).toContainEqual([expect.objectContaining({ app: subjectId }), 1]);
 }
+
+it.each([
+  ["before its executor starts", neverStarts, "image-pull", /did not start in time, because pulling its image/],
+  ["although it has its image", staysStarting, "timeout", /did not start in time, although its slave had/],
+] as const)("a task that Marathon gives up on %s has that cause", async (_, slave, cause, says) => {
+  // Any status confirms the launch.
+  behaviour = (task, age) => slave(task, age) ?? (age === 0 ? { state: "TASK_STAGING" } : undefined);
+  await deploy(subject("Docker app"), 3);
+  for (let second = 0; second < 340; second++) await tick();
+  expect((await listed()).reasons).toContainEqual(
+    expect.objectContaining({ cause, text: expect.stringMatching(says) }),
+  );
+});
 
 describe.each(Object.keys(kinds) as Kind[])("a %s", (kind) => {
   const cases = ways.filter(({ only }) => only?.includes(kind) ?? true);
@@ -486,7 +510,12 @@ describe("a job", () => {
     { way: "runs out of memory", slave: endsWith(outOfMemory), cause: "out-of-memory", says: /out of memory/ },
     { way: "exceeds its disk limit", slave: endsWith(outOfDisk), cause: "disk-limit", says: /exceeds quota/ },
     { way: "times out", slave: endsWith(timedOut), cause: "timeout", says: /too long|time/ },
-    { way: "pulls its image forever", slave: neverStarts, cause: "image-pull", says: /pull the image.*, for \d+ s/ },
+    {
+      way: "pulls its image forever",
+      slave: neverStarts,
+      cause: "image-pull",
+      says: /to start the task, which may have to pull the image.*, for \d+ s/,
+    },
     {
       way: "is given up during its pull",
       slave: endsWith(discarded, 0),

@@ -66,8 +66,10 @@ function failure(prefix: string, run: Pick<RunStatus, "message" | "reason">, sin
 }
 
 function runWait({ state, since, waitsFor }: RunStatus, nowMs: number): Reason | undefined {
-  if (state === "starting")
-    return wait("image-pull", "waiting for its slave to pull the image or fetch its files", since, nowMs);
+  if (state === "starting") {
+    const text = "waiting for its slave to start the task, which may have to pull the image or fetch its files";
+    return wait("image-pull", text, since, nowMs);
+  }
   if (state === "stopping") return wait("rollout", "waiting for its task to stop", since, nowMs);
   if (waitsFor) return waitFor(waitsFor, since, nowMs);
   return state === "queued" ? wait("resources", "waiting for an offer", since, nowMs) : undefined;

@@ -105,6 +105,7 @@ export function exitMessage(
 }
 
 export const launchTimedOut = "did not start in time, because pulling its image or fetching its files took too long";
+export const startTimedOut = "did not start in time, although its slave had everything downloaded";
 
 /** Marathon's format of a failure has no field for Mesos's reason code, so {@link exitMessage} puts it in the text. */
 const exitCauses: [Cause, RegExp][] = [
@@ -112,6 +113,7 @@ const exitCauses: [Cause, RegExp][] = [
   ["disk-limit", diskLimit],
   ["health-check", /health check.* failed/],
   ["image-pull", /\bpull(ing)?\b/i],
+  ["timeout", /did not start in time/],
 ];
 
 export function causeOfExit(message: string): Cause {

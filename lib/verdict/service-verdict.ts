@@ -258,8 +258,9 @@ function taskWaits(service: Service, { machineName = (address) => address }: Ver
     const names = [...new Set(some.map(({ host }) => machineName(host)))];
     return names.length > 3 ? `${names.length} slaves` : names.join(", ") || "a slave";
   };
-  const [staged, unreachable, unready] = [
-    inState("TASK_STAGING", "TASK_STARTING"),
+  const [staging, starting, unreachable, unready] = [
+    inState("TASK_STAGING"),
+    inState("TASK_STARTING"),
     inState("TASK_UNREACHABLE"),
     unreadyTasks(service),
   ];
@@ -278,7 +279,8 @@ function taskWaits(service: Service, { machineName = (address) => address }: Ver
       text: `${slaves(unreachable)} cannot be reached`,
       since: unreachable.flatMap(({ unreachableSince }) => unreachableSince ?? []).sort()[0],
     },
-    tasksStaged > 0 && launchWait(service, slaves(staged), oldest(staged), nowMs),
+    tasksStaged > starting.length && launchWait(service, slaves(staging), oldest(staging), nowMs),
+    starting.length > 0 && startWait(service, slaves(starting), oldest(starting), nowMs),
     tasksUnhealthy > 0 && {
       cause: "health-check",
       state: "failing",
@@ -298,19 +300,27 @@ function taskWaits(service: Service, { machineName = (address) => address }: Ver
   ];
 }
 
-/** Mesos reports nothing between a launch and the start, so this names everything that happens in between. */
+function attachSteps({ container }: Service): string[] {
+  const volumes = (container?.volumes ?? []).flatMap((volume) => ("external" in volume ? volume.external.name : []));
+  return volumes.length > 0 ? [`attach the volume ${volumes.join(", ")}`] : [];
+}
+
+/** Mesos does not report which step a staging task has reached, or whether its slave has the image. */
 function launchWait(service: Service, slaves: string, since: string | undefined, nowMs: number): Reason {
   const images = imagesOf(service);
-  const volumes = (service.container?.volumes ?? []).flatMap((volume) =>
-    "external" in volume ? volume.external.name : [],
-  );
   const steps = [
     ...(service.fetch.length > 0 ? ["fetch its files"] : []),
     ...(images.length > 0 ? [`pull the image ${images.join(", ")}`] : []),
-    ...(volumes.length > 0 ? [`attach the volume ${volumes.join(", ")}`] : []),
+    ...attachSteps(service),
   ];
-  const text = `waiting for ${slaves} to ${steps.join(" and ") || "start the task"}`;
+  const text = `waiting for ${slaves} to start the task${steps.length > 0 ? `, which may have to ${steps.join(" and ")}` : ""}`;
   return wait(images.length > 0 ? "image-pull" : "rollout", text, since, nowMs);
+}
+
+/** An app's task is starting once its slave has the image and the files. A pod pulls later, and counts as staging until it runs. */
+function startWait(service: Service, slaves: string, since: string | undefined, nowMs: number): Reason {
+  const steps = [...attachSteps(service), `start the ${imagesOf(service).length > 0 ? "container" : "task"}`];
+  return wait("rollout", `waiting for ${slaves} to ${steps.join(" and ")}`, since, nowMs);
 }
 
 function stopWait({ tasks = [], version, taskKillGracePeriodSeconds = 0 }: Service, nowMs: number): Found {

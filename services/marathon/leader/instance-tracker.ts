@@ -13,7 +13,7 @@ import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition, FailureHistory, TaskFailure } from "@drover/lib/marathon/types";
 import type { TaskStatus } from "@drover/lib/mesos/types";
 import { namesLabel } from "@drover/lib/routing/virtual-addresses";
-import { launchTimedOut } from "@drover/lib/verdict/reasons";
+import { launchTimedOut, startTimedOut } from "@drover/lib/verdict/reasons";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
 import { type StoredFailure, withFailure } from "./failure-history";
@@ -234,7 +234,9 @@ export class InstanceTracker {
 
   /** Kills a task that has not started in time, and records that as its failure. */
   async stopLate(instance: Instance): Promise<void> {
-    const status: TaskStatus = { task_id: { value: instance.taskId }, state: "TASK_KILLED", message: launchTimedOut };
+    // Only a pod pulls its images after it has reported TASK_STARTING.
+    const message = instance.state === "TASK_STARTING" && !instance.containers ? startTimedOut : launchTimedOut;
+    const status: TaskStatus = { task_id: { value: instance.taskId }, state: "TASK_KILLED", message };
     const exit = exitOf(instance, undefined, status, new Date());
     await Promise.all([this.record(instance, exit, true, true), this.stop(instance)]);
   }
