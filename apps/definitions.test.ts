@@ -1,13 +1,13 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { empty, putApp, putGroup } from "@drover/lib/marathon/dry-run";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { stackEnvironment } from "../cli/pulumi/stack";
 import { testApp, testName } from "../cli/verify/test-app";
 import { checkDefinitions } from "../components/apps/check-definitions";
-import { empty, putApp, putGroup } from "../operations/workloads/marathon-rules";
 
 const pod = "apps/rabbitworker/pod.json";
 

@@ -1,12 +1,13 @@
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { checkDefinitions } from "../../components/apps/check-definitions";
+import { checkDefinitions, checkDefinitionsInCluster } from "../../components/apps/check-definitions";
 import { localPorts } from "../../components/clouds/docker/names";
 import { keyFile } from "../../components/machines/ssh-options";
 import { cloudFacts } from "../../stacks/clouds";
 import { type DataName, dataNameForms, isDataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
 import { createRepositoryFolder, handOverState } from "../backup/state";
+import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
 import { raiseInotifyLimit } from "../host/inotify";
 import { root } from "../host/paths";
@@ -26,7 +27,7 @@ import { hasCustomProgram, readProgramSettings } from "../pulumi/preview";
 import { isProvisioned, machineIn, repairBeforeUpdate } from "../pulumi/recovery";
 import { forgetReplacement, machineToReplace, replaceArgs } from "../pulumi/replacement";
 import { configFile, outputs, stackEnvironment } from "../pulumi/stack";
-import { nameOf } from "../pulumi/state";
+import { nameOf, outputsIn } from "../pulumi/state";
 import { runUpdate } from "../pulumi/update";
 import { updateArgs } from "../pulumi/update-args";
 import { assertNotRecovering } from "../recover/journal";
@@ -105,6 +106,10 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   assertNotRecovering(stack, state);
   await readProgramSettings(stack, found);
   const environment = checkedEnvironment(stack);
+  if (Object.keys(environment.apps).length > 0) {
+    const recorded = outputsIn(state);
+    await checkDefinitionsInCluster(environment, recorded.ssh && recorded.machines ? coreTargets(stack, recorded) : []);
+  }
   const isLocal = cloudFacts(environment).isSingleHost === true;
   await setUpTools(isLocal);
   if (isLocal) {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { namedVolumesIn } from "@drover/lib/framework/docker-volumes";
+import { rules } from "@drover/lib/marathon/dry-run";
 import { completeApp } from "@drover/lib/marathon/model/app-definition";
 import { readNewApp } from "@drover/lib/marathon/model/app-request";
 import { blockVolumesOf } from "@drover/lib/marathon/model/block-volumes";
@@ -11,7 +12,6 @@ import { isPod, type Unversioned } from "@drover/lib/marathon/model/run-spec";
 import type { AppDefinition } from "@drover/lib/marathon/types";
 import { appLoss, type DataLoss } from "../../operations/data/losses";
 import type { Definition } from "../../operations/workloads/definition";
-import { rules } from "../../operations/workloads/marathon-rules";
 import { persistentPaths } from "../../operations/workloads/members";
 import { changedFields, type Definitions, type GroupDefinition, type PlanInput, type RestoreStep } from "./definitions";
 import { isEverything, selectsApp } from "./selection";

@@ -1,9 +1,9 @@
+import { empty, putApp } from "@drover/lib/marathon/dry-run";
 import type { PodStatus } from "@drover/lib/marathon/pod-types";
 import type { App } from "@drover/lib/marathon/types";
 import type { AgentEntry } from "@drover/lib/mesos/operator";
 import type { Resource } from "@drover/lib/mesos/types";
 import { expect, it } from "vitest";
-import { empty, putApp } from "../workloads/marathon-rules";
 import { strandedWorkloads, workloadsOf } from "./relocation";
 
 const scalar = (name: string, value: number, role = "*"): Resource => ({

@@ -1,3 +1,4 @@
+import { rules } from "@drover/lib/marathon/dry-run";
 import { readPod } from "@drover/lib/marathon/model/pod-request";
 import { persistentVolumes } from "@drover/lib/marathon/model/residency";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
@@ -9,7 +10,6 @@ import type { App, InstanceVolumes, Task } from "@drover/lib/marathon/types";
 import type { AgentEntry } from "@drover/lib/mesos/operator";
 import { takePorts, takeScalar } from "@drover/lib/mesos/take-resources";
 import type { Offer, Resource } from "@drover/lib/mesos/types";
-import { rules } from "../workloads/marathon-rules";
 
 /** An app or a pod, with the address of each instance's agent. */
 export interface Workload {

@@ -64,6 +64,6 @@ function problemsIn(spec: RunSpec, root: Root, groups: Root["groups"], rules: Ch
 }
 
 /** Prefixes errors with the app's id, because the paths are ambiguous in a request with several apps. */
-function withId({ path, errors }: ErrorDetail, id: string): ErrorDetail {
+export function withId({ path, errors }: ErrorDetail, id: string): ErrorDetail {
   return { path, errors: errors.map((error) => `${id}: ${error}`) };
 }

@@ -2,12 +2,14 @@ import { isDeepStrictEqual } from "node:util";
 import { assertVolumesKept, storageOf } from "@drover/lib/compose/volumes";
 import { plainMessage } from "@drover/lib/definitions/explain";
 import type { MarathonClient } from "@drover/lib/marathon/client";
+import { empty, isSame, type Put, putApp, putGroup, strictProblems } from "@drover/lib/marathon/dry-run";
 import { MarathonError } from "@drover/lib/marathon/error";
 import { ApiError } from "@drover/lib/marathon/model/api-error";
 import { absoluteId } from "@drover/lib/marathon/model/path-id";
 import type { Root } from "@drover/lib/marathon/model/root";
 import { isPod } from "@drover/lib/marathon/model/run-spec";
 import { findServices } from "@drover/lib/marathon/read-services";
+import type { ErrorDetail } from "@drover/lib/marathon/types";
 import { withMarathon } from "@drover/lib/remote/marathon";
 import { resealed } from "@drover/lib/sealed-secret";
 import type { SshTarget } from "@drover/lib/ssh/connection";
@@ -24,7 +26,6 @@ import {
 } from "../../../operations/workloads/definition";
 import { Deployer } from "../../../operations/workloads/deployer";
 import { groupRequests } from "../../../operations/workloads/group-requests";
-import { empty, isSame, type Put, putApp, putGroup } from "../../../operations/workloads/marathon-rules";
 import { appsIn, dropsApp } from "../../../operations/workloads/members";
 import { type CanaryOptions, hasFailed, problemOf, Release } from "../../../operations/workloads/release";
 import {
@@ -36,7 +37,7 @@ import {
 } from "../../../operations/workloads/stateful-apps";
 import { volumeWarnings } from "../../../operations/workloads/volume-changes";
 import type { Failure, ResourceHandler } from "../server/resource";
-import { isUnknown } from "../server/values";
+import { hasUnknown, isUnknown } from "../server/values";
 
 export interface MarathonWorkloadInputs {
   core: SshTarget[];
@@ -85,11 +86,21 @@ function failures({ put }: Kind, news: MarathonWorkloadInputs): Failure[] {
     if (!(error instanceof ApiError)) throw error;
     const { details, message } = error.body;
     if (!Array.isArray(details)) return [{ property: "definition", reason: plainMessage(message) }];
-    return details.map(({ path, errors }) => ({
-      property: "definition",
-      reason: `${path}: ${errors.map((each) => plainMessage(each)).join(", ")}`,
-    }));
+    return details.map(failureOf);
   }
+}
+
+function failureOf({ path, errors }: ErrorDetail): Failure {
+  return { property: "definition", reason: `${path}: ${errors.map((each) => plainMessage(each)).join(", ")}` };
+}
+
+/** What the strict validation of Drover's Marathon would reject. @param core empty if the cluster does not exist yet */
+export async function strictFailures(wanted: Root, core: readonly SshTarget[]): Promise<Failure[]> {
+  const problems =
+    core.length > 0
+      ? withMarathon(core, ({ marathon }) => strictProblems(wanted, marathon))
+      : strictProblems(wanted, undefined);
+  return (await problems).map(failureOf);
 }
 
 async function find(marathon: MarathonClient, kind: Kind, definition: Definition): Promise<Definition | undefined> {
@@ -185,6 +196,11 @@ function workload(kind: Kind): Handler {
   };
   return {
     check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(kind, news)),
+    async checkInCluster(olds, { definition, core, secretsKey }) {
+      // Only upstream's image has no key.
+      if (isUnknown(definition) || secretsKey === undefined) return [];
+      return strictFailures(kind.put(empty, definition), hasUnknown(core) ? (olds.core ?? []) : core);
+    },
     changed: (olds, news) =>
       isUnknown(news.definition) ||
       !isDeepStrictEqual(storedSpecs(olds), storedSpecs(news)) ||

@@ -14,6 +14,8 @@ export interface ResourceHandler<Inputs, Outputs extends object> {
    * @param olds the previous inputs; empty for a new resource
    */
   check?(olds: Partial<Inputs>, news: Inputs): Failure[];
+  /** Like `check`, for rules that may have to query the cluster. It runs only if `check` passes. */
+  checkInCluster?(olds: Partial<Inputs>, news: Inputs): Promise<Failure[]>;
   /** Whether the resource needs an update. */
   changed(olds: Inputs & Outputs, news: Inputs): boolean;
   /** The inputs whose change replaces the resource instead of updating it. Default: none. */

@@ -73,7 +73,9 @@ class Provider {
   async check(request: rpc.CheckRequest): Promise<rpc.CheckResponse> {
     const handler = this.handlerOf(request.getUrn());
     this.explainer?.check(request.getUrn());
-    const failures = handler.check?.(fromStruct(request.getOlds()), fromStruct(request.getNews())) ?? [];
+    const [olds, news] = [fromStruct(request.getOlds()), fromStruct(request.getNews())];
+    let failures = handler.check?.(olds, news) ?? [];
+    if (failures.length === 0 && handler.checkInCluster) failures = await handler.checkInCluster(olds, news);
     return new rpc.CheckResponse()
       .setInputs(request.getNews())
       .setFailuresList(

@@ -12,7 +12,7 @@ export function addDefinitionRoutes(router: Router, marathon: MarathonClient): v
   router
     .on("POST", "/api/check-app", async (context) => {
       const { checkApp } = await import("./app-check");
-      return json(checkApp(await context.json()));
+      return json(await checkApp(await context.json(), marathon));
     })
     .on("POST", "/api/read-definition", async (context) => {
       const body = await context.json();
@@ -20,7 +20,7 @@ export function addDefinitionRoutes(router: Router, marathon: MarathonClient): v
       if ((kind !== "app" && kind !== "pod" && kind !== "job") || typeof text !== "string")
         throw new HttpError(400, 'Expected {"kind": "app", "pod" or "job", "text": "…"}.');
       const { readDefinition } = await import("./read-definition");
-      return json(readDefinition(kind, text));
+      return json(await readDefinition(kind, text, marathon));
     })
     .on("GET", "/api/diff/*id", async ({ params: { id = "" }, query }) => {
       const service = await findService(marathon, `/${id}`);

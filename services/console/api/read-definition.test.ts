@@ -5,30 +5,34 @@ it.each([
   ["JSON with comments and a trailing comma", '// web\n{"id": "/web", "cmd": "sleep 9",}'],
   ["YAML", "id: /web\ncmd: sleep 9\n"],
   ["an API response", '{"app": {"id": "/web", "cmd": "sleep 9", "version": "2030-01-01T00:00:00Z", "tasks": []}}'],
-])("reads an app from %s", (_, text) => {
-  expect(readDefinition("app", text)).toEqual({ definition: { id: "/web", cmd: "sleep 9" }, errors: [], warnings: [] });
+])("reads an app from %s", async (_, text) => {
+  expect(await readDefinition("app", text)).toEqual({
+    definition: { id: "/web", cmd: "sleep 9" },
+    errors: [],
+    warnings: [],
+  });
 });
 
-it("reads a pod", () => {
+it("reads a pod", async () => {
   const container = { name: "web", exec: { command: { shell: "sleep 9" } }, resources: { cpus: 0.1, mem: 32 } };
   const definition = { id: "/duo", containers: [container] };
-  expect(readDefinition("pod", JSON.stringify(definition))).toEqual({ definition, errors: [], warnings: [] });
+  expect(await readDefinition("pod", JSON.stringify(definition))).toEqual({ definition, errors: [], warnings: [] });
 });
 
-it("warns about an unknown field", () => {
-  const { definition, warnings } = readDefinition("app", "id: /web\ncmd: sleep 9\nmemory: 64");
+it("warns about an unknown field", async () => {
+  const { definition, warnings } = await readDefinition("app", "id: /web\ncmd: sleep 9\nmemory: 64");
   expect(definition).toBeDefined();
   expect(warnings).toMatchObject([{ line: 3, field: "memory", message: expect.stringContaining("mem?") }]);
 });
 
-it("warns about a field that has no effect, as deploy does", () => {
-  const { definition, warnings } = readDefinition("job", "name: a\ncommand: ls\nparents: [b]\nschedule: R//P1D");
+it("warns about a field that has no effect, as deploy does", async () => {
+  const { definition, warnings } = await readDefinition("job", "name: a\ncommand: ls\nparents: [b]\nschedule: R//P1D");
   expect(definition).toBeDefined();
   expect(warnings).toEqual([{ line: 4, field: "schedule", message: "is ignored, because the job has parents" }]);
 });
 
-it("rejects a job that Chronos would reject", () => {
-  const { errors } = readDefinition("job", "name: a\ncommand: ls\nschedule: soon");
+it("rejects a job that Chronos would reject", async () => {
+  const { errors } = await readDefinition("job", "name: a\ncommand: ls\nschedule: soon");
   expect(errors).toMatchObject([{ message: expect.stringContaining("'soon'") }]);
 });
 
@@ -45,6 +49,6 @@ it.each([
   ["a list", "- {id: a, cmd: ls}\n- {id: b, cmd: ls}", { message: expect.stringContaining("found 2 definitions") }],
   ["a huge text", "#".repeat(70_000), { message: expect.stringContaining("limited to 64 KiB") }],
   ["too many values", `id: a\nargs: [${"a,".repeat(5_000)}]`, { message: expect.stringContaining("4000 lines") }],
-])("rejects %s", (_, text, error) => {
-  expect(readDefinition("app", text)).toEqual({ errors: [expect.objectContaining(error)], warnings: [] });
+])("rejects %s", async (_, text, error) => {
+  expect(await readDefinition("app", text)).toEqual({ errors: [expect.objectContaining(error)], warnings: [] });
 });

@@ -5,6 +5,7 @@ import { DefinitionError, type Fields, type Note, type Problem } from "@drover/l
 import { jobDefaults, readDefinitions } from "@drover/lib/definitions/read";
 import { notesOfDetails, workloadsIn } from "@drover/lib/definitions/workloads";
 import { HttpError } from "@drover/lib/http/reply";
+import type { MarathonClient } from "@drover/lib/marathon/client";
 import type { EditorKind, ReadResult } from "../definition";
 import { checkApp } from "./app-check";
 
@@ -28,15 +29,15 @@ function checkJob(job: Fields): Note[] {
   }
 }
 
-const checks: Record<EditorKind, (definition: Fields) => Note[]> = {
-  app: (app) => notesOfDetails(checkApp(app)),
+const checks: Record<EditorKind, (definition: Fields, marathon?: MarathonClient) => Note[] | Promise<Note[]>> = {
+  app: async (app, marathon) => notesOfDetails(await checkApp(app, marathon)),
   // Marathon validates a pod when it is submitted.
   pod: () => [],
   job: checkJob,
 };
 
 /** Reads one app, pod or job from the editor's text, as `drover deploy` reads a file. */
-export function readDefinition(kind: EditorKind, text: string): ReadResult {
+export async function readDefinition(kind: EditorKind, text: string, marathon?: MarathonClient): Promise<ReadResult> {
   if (isTooLarge(text)) {
     const limits = `${maxLength / 1024} KiB and ${maxSeparators} lines, commas and brackets`;
     return rejected(`the editor is limited to ${limits}. Use drover deploy for larger definitions`);
@@ -50,7 +51,7 @@ export function readDefinition(kind: EditorKind, text: string): ReadResult {
       return rejected(`expected one ${kind}, but found ${found}. Use drover deploy instead`);
     }
     const located = ({ path, message }: Note): Problem => first.problemAt(path, message);
-    const errors = checks[kind](first.value).map(located);
+    const errors = (await checks[kind](first.value, marathon)).map(located);
     const workloads = workloadsIn(file);
     const warnings = [...file.warnings, ...workloads.flatMap(linterFor(workloads)).map(located)];
     return { ...(errors.length === 0 && { definition: first.value }), errors, warnings };
