@@ -17,6 +17,7 @@ import { noRoom } from "../../operations/volumes/move";
 import type { DataName } from "../../stacks/delete-data";
 import type { Environment } from "../../stacks/environment";
 import { nameOf, type Outputs } from "../pulumi/state";
+import { say } from "../terminal/progress";
 import { coreTargets } from "./ssh-targets";
 
 /** A step of `pulumi preview --json`. */
@@ -90,7 +91,10 @@ async function tryReadFacts(stack: string, values: Outputs): Promise<VolumeFacts
     if (inventory.volumes.length === 0) return undefined;
     const [agents, apps] = await Promise.all([mesos.agentEntries(), marathon.apps().catch(() => [])]);
     return { inventory, agents, apps };
-  }).catch(() => undefined);
+  }).catch(() => {
+    say(`${stack}: Mesos does not respond, so persistent volumes are checked during the update instead`);
+    return undefined;
+  });
 }
 
 /**

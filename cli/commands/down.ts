@@ -29,7 +29,7 @@ import { runUpdate } from "../pulumi/update";
 import { keepKeysOfProjectFiles } from "../secrets/sealing-keys";
 import { setUpDocker, setUpPulumi } from "../setup";
 import { isConfirmed } from "../terminal/ask";
-import { say } from "../terminal/progress";
+import { say, stopReportingWaits } from "../terminal/progress";
 
 /** Resources that exist only in the state, such as providers and health gates. */
 const onlyInState = /^(pulumi:|drover:)/;
@@ -73,6 +73,8 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   if (list.length > 0) {
     const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
     const found = isProvisioned(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
+    // A query that has timed out continues, and must not write over the prompt.
+    stopReportingWaits();
     for (const line of ["this deletes:", ...list.map((what) => `  ${what}`), ...found, ...lines])
       say(`${stack}: ${line}`);
     if (!exists)

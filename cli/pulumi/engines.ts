@@ -1,4 +1,5 @@
 import { shellCommand } from "@drover/lib/ssh/shell";
+import { responseFrom } from "@drover/lib/waits";
 import { quickKeyExchange } from "../../operations/docker/ssh-connection";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
@@ -37,7 +38,11 @@ function machineEngine(machine: string, host: string, sshOpts: readonly string[]
   const ssh = (command: string) => ["-F", "none", ...sshOpts, ...quickKeyExchange, `${username}@${hostname}`, command];
   return {
     machine,
-    docker: (args) => exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeoutMs }),
+    docker: (args) =>
+      responseFrom(
+        machine,
+        exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeoutMs }),
+      ),
     known: new Map(),
   };
 }

@@ -4,6 +4,7 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { open } from "@drover/lib/marathon/connection";
 import { poll } from "@drover/lib/poll";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
+import { responseFrom } from "@drover/lib/waits";
 import { dueAt } from "../../operations/pki/renewal";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
 import type { Outputs } from "../pulumi/state";
@@ -61,7 +62,7 @@ export async function checkAfterUpdate(
     result = { text, isDown: !isHealthy && (isOnHost || certificate !== undefined) };
     return !result.isDown;
   };
-  await poll(isSettled, { timeoutMs: waitMs, intervalMs: 1_000 });
+  await responseFrom("the load balancer's backends", poll(isSettled, { timeoutMs: waitMs, intervalMs: 1_000 }));
   return result;
 }
 

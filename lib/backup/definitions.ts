@@ -5,6 +5,7 @@ import { type ChronosPlacement, withChronos } from "../remote/chronos";
 import { withMarathon } from "../remote/marathon";
 import { secretsKeyFile } from "../sealed-secret";
 import type { SshTarget } from "../ssh/connection";
+import { responseFrom } from "../waits";
 import { type Definitions, definitionsSchema } from "./contents";
 import { type MachineAccess, onAnyCore, runScript } from "./machine-access";
 
@@ -71,13 +72,14 @@ export async function readDefinitions(
 
 /** Derived from Marathon's framework id, which lasts as long as the cluster's ZooKeeper data. */
 export async function readClusterId(core: readonly SshTarget[]): Promise<string> {
-  const frameworkId = await withMarathon(core, ({ marathon }) =>
+  const registered = withMarathon(core, ({ marathon }) =>
     retry(async () => {
       const info = await marathon.info();
       if (!info.frameworkId) throw new Error("Marathon has not registered with Mesos");
       return info.frameworkId;
     }, election),
-  ).catch(cannotRead("the apps from Marathon"));
+  );
+  const frameworkId = await responseFrom("Marathon", registered).catch(cannotRead("the apps from Marathon"));
   return createHash("sha256").update(frameworkId).digest("hex").slice(0, 8);
 }
 

@@ -1,5 +1,6 @@
 import http from "node:http";
 import https from "node:https";
+import { responseFrom } from "../waits";
 
 /** Node's own options (`method`, `auth`, `ca`, `agent`, `lookup`, `socketPath`, `signal`, …) plus a body and a timeout. */
 export interface RequestOptions extends Omit<https.RequestOptions, "timeout" | "headers"> {
@@ -53,7 +54,7 @@ function exchange<T>(
     ...options.headers,
   };
   let timer: NodeJS.Timeout | undefined;
-  return new Promise<T>((resolve, reject) => {
+  const result = new Promise<T>((resolve, reject) => {
     const request = (url.protocol === "https:" ? https : http).request(url, { ...options, headers });
     // Node's own timeout needs a real socket, which an SSH tunnel is not, and restarts before the TLS handshake.
     timer = setTimeout(() => {
@@ -65,6 +66,7 @@ function exchange<T>(
     request.once("response", (response) => Promise.resolve(read(response)).then(resolve, reject));
     request.end(body);
   }).finally(() => clearTimeout(timer));
+  return responseFrom(url.host, result);
 }
 
 function timeoutError({ host, pathname }: URL, timeoutMs: number): Error {

@@ -2,6 +2,7 @@ import { type Dial, get, type Member, tunnelRequest } from "../http/tunnel";
 import { poll, retry } from "../poll";
 import { mesosMasterPort } from "../ports";
 import { machineTimeout } from "../ssh/timeouts";
+import { responseFrom } from "../waits";
 import type { Attribute, Offer, Resource } from "./types";
 
 /** An agent as the leading master reports it. */
@@ -192,6 +193,6 @@ export class MesosOperator {
       }
     };
     const retryIf = (error: Error) => !(error instanceof MesosRejection);
-    return retry(send, { timeoutMs: this.leaderTimeoutMs, intervalMs: pollMs, retryIf });
+    return responseFrom("Mesos", retry(send, { timeoutMs: this.leaderTimeoutMs, intervalMs: pollMs, retryIf }));
   }
 }

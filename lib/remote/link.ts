@@ -6,11 +6,18 @@ import { credentialsAt, type Keyring, readKeyring } from "./keyring";
 const keyringCacheMs = 30_000;
 
 /**
+ * Clients try each core machine's service in turn, and each try would wait for all machines again. So a failure to connect
+ * is remembered for this share of the time that it took. A refused connection can still be retried at once.
+ */
+const failureMemory = 0.1;
+
+/**
  * Tunnels into the cluster's network through any reachable core machine. No service has to be exposed, and one failed
  * machine does not hide the others.
  */
 export class ClusterLink {
   private current: Promise<SshConnection> | undefined;
+  private failure: { error: Error; expiresMs: number } | undefined;
   private cached: { keyring: Promise<Keyring | undefined>; expiresMs: number } | undefined;
 
   /** @param machines a function is called for each new connection, for machines that may be replaced meanwhile */
@@ -26,6 +33,8 @@ export class ClusterLink {
   }
 
   private async connect(): Promise<SshConnection> {
+    const startedMs = Date.now();
+    if (this.failure && startedMs < this.failure.expiresMs) throw this.failure.error;
     let lastError = new Error("there is no core machine to connect to");
     for (const machine of typeof this.machines === "function" ? this.machines() : this.machines) {
       try {
@@ -38,6 +47,8 @@ export class ClusterLink {
         lastError = error as Error;
       }
     }
+    const nowMs = Date.now();
+    this.failure = { error: lastError, expiresMs: nowMs + Math.floor((nowMs - startedMs) * failureMemory) };
     throw lastError;
   }
 

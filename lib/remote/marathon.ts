@@ -7,6 +7,7 @@ import { findLeader } from "../mesos/operator";
 import { marathonPort, mesosMasterPort } from "../ports";
 import type { SshTarget } from "../ssh/connection";
 import { machineTimeout } from "../ssh/timeouts";
+import { responseFrom } from "../waits";
 import { ClusterLink } from "./link";
 
 const electionTimeoutMs = 30_000;
@@ -37,15 +38,16 @@ export function connectToMarathon(
   const marathon = new MarathonClient({
     timeoutMs,
     urls: core.map(({ address }) => `http://${address}:${marathonPort}`),
-    exchange: ({ hostname, pathname, search }, { method, body }) =>
-      retryDuringElection(() =>
-        tunnelRequest(link.dial, hostname, marathonPort, {
-          method,
-          path: pathname + search,
-          body: body === undefined ? undefined : JSON.stringify(body),
-          timeoutMs,
-        }),
-      ),
+    exchange({ hostname, pathname, search }, { method, body }) {
+      const request = {
+        method,
+        path: pathname + search,
+        body: body === undefined ? undefined : JSON.stringify(body),
+        timeoutMs,
+      };
+      const send = () => tunnelRequest(link.dial, hostname, marathonPort, request);
+      return responseFrom("Marathon", retryDuringElection(send));
+    },
   });
   const machineName = (address: string) => core.find((machine) => machine.address === address)?.hostname ?? address;
   const readRoles = async () => {

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import { Client, type ClientChannel, type ConnectConfig, type ServerHostKeyAlgorithm } from "ssh2";
+import { responseFrom } from "../waits";
 import { acceptHostKey, pinnedKeys } from "./known-hosts";
 import { machineTimeout } from "./timeouts";
 
@@ -121,7 +122,7 @@ export class SshConnection {
         return accepted;
       },
     };
-    return new Promise((resolve, reject) => {
+    const login = new Promise<SshConnection>((resolve, reject) => {
       const unreachable = setTimeout(() => {
         reject(new Error(`SSH to ${where} failed: the connection timed out after ${tcpTimeoutMs / 1000} s`));
         client.destroy();
@@ -139,6 +140,7 @@ export class SshConnection {
       // Without this, each small packet waits 40 ms for the delayed ACK of the previous one.
       client.connect(config).setNoDelay(true);
     });
+    return responseFrom(target.hostname, login);
   }
 
   /** Calls the listener when the connection closes for any reason. */
@@ -152,7 +154,7 @@ export class SshConnection {
    */
   dial(address: string, port: number, timeoutMs = tcpTimeoutMs): Promise<Duplex> {
     const what = `connection from ${this.target.hostname} to ${address}:${port}`;
-    return new Promise((resolve, reject) => {
+    const tunnel = new Promise<Duplex>((resolve, reject) => {
       if (this.lost) return reject(this.lost);
       let hasTimedOut = false;
       this.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
@@ -167,6 +169,7 @@ export class SshConnection {
         reject(new Error(`${what} timed out after ${timeoutMs / 1000} s`));
       }, timeoutMs).unref();
     });
+    return responseFrom(`${address}:${port}`, tunnel);
   }
 
   /**

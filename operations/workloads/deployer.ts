@@ -6,6 +6,7 @@ import { findService } from "@drover/lib/marathon/read-services";
 import { isOutdated, type Service } from "@drover/lib/marathon/services";
 import type { Deployment, DeploymentResult } from "@drover/lib/marathon/types";
 import { poll, retry } from "@drover/lib/poll";
+import { responseFrom } from "@drover/lib/waits";
 import { awaitServices, type Outcome, type WaitOptions } from "./await-app";
 
 /** A definition as it is sent to Marathon. A group's lists replace its members, and an absent list keeps them. */
@@ -137,7 +138,7 @@ export class Deployer {
     // Marathon responds with 403 while it runs its maximum number of deployments.
     const retryIf = (error: Error): boolean =>
       /Max number .* of running deployments/.test(error.message) || isTransient(error);
-    return retry(send, { ...this.timing(retrySeconds), retryIf });
+    return responseFrom("Marathon", retry(send, { ...this.timing(retrySeconds), retryIf }));
   }
 
   private timing(seconds: number): { timeoutMs: number; intervalMs: number } {
