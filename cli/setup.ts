@@ -1,12 +1,14 @@
 import { cloudFacts } from "../stacks/clouds";
 import type { Environment } from "../stacks/environment";
 import { resolveDeclaredImages } from "./compose/declared";
+import { raiseInotifyLimit } from "./host/inotify";
 import { checkArchitecture, checkEngine, checkPlatform } from "./host/platform";
 import { checkEngineDisk } from "./host/preflight";
 import { baseImageStep } from "./steps/base-image";
 import { checkCloudSdk, cloudPlugin } from "./steps/cloud-plugin";
 import { dockerEngine } from "./steps/docker-engine";
 import { imagesStep, recordImages } from "./steps/images";
+import { kernelDevices } from "./steps/kernel-devices";
 import { plugins } from "./steps/plugins";
 import { pulumiToolchain } from "./steps/pulumi";
 import { state } from "./steps/state";
@@ -44,6 +46,12 @@ export async function setUpTools(runsMachines = false): Promise<void> {
   // An unsuitable engine is reported before the slow steps.
   if (runsMachines) await checkEngine().then(checkArchitecture);
   await setUpPulumi();
+}
+
+/** Sets up the host's kernel, which the machines of a cluster on Docker share. */
+export async function setUpKernel({ core, slaves }: Environment): Promise<void> {
+  await runStep(kernelDevices);
+  await raiseInotifyLimit(core.length + slaves.length);
 }
 
 async function setUpCloud(environment: Environment): Promise<void> {

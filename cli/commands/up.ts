@@ -9,7 +9,6 @@ import type { Environment } from "../../stacks/environment";
 import { createRepositoryFolder, handOverState } from "../backup/state";
 import { coreTargets } from "../cluster/ssh-targets";
 import { environmentArgument, examples, exitCodes, exitsWith } from "../command-line";
-import { raiseInotifyLimit } from "../host/inotify";
 import { root } from "../host/paths";
 import { appArmorHintHere, checkPlatform } from "../host/platform";
 import { checkFreeDisk, checkPorts, checkPrivateFiles } from "../host/preflight";
@@ -32,11 +31,9 @@ import { runUpdate } from "../pulumi/update";
 import { updateArgs } from "../pulumi/update-args";
 import { assertNotRecovering } from "../recover/journal";
 import { assertRotationStepIsSafe, retireSealingKey } from "../rotation/check-step";
-import { setUpImages, setUpPulumi, setUpTools } from "../setup";
+import { setUpImages, setUpKernel, setUpPulumi, setUpTools } from "../setup";
 import { checkAfterUpdate } from "../status/load-balancer";
 import { renderClusterSummary } from "../status/summary";
-import { kernelDevices } from "../steps/kernel-devices";
-import { runStep } from "../steps/step";
 import { say } from "../terminal/progress";
 
 export function addUp(drover: Command): void {
@@ -112,10 +109,7 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   }
   const isLocal = cloudFacts(environment).isSingleHost === true;
   await setUpTools(isLocal);
-  if (isLocal) {
-    await runStep(kernelDevices);
-    await raiseInotifyLimit(environment.core.length + environment.slaves.length);
-  }
+  if (isLocal) await setUpKernel(environment);
   assertRotationStepIsSafe(stack, environment.rotation, state);
   // Before the slow steps. An existing cluster is skipped, because it already counts against the quotas.
   if (check && !isProvisioned(state)) await checkAccount(environment, "nothing was created");

@@ -1,10 +1,13 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
+import { PassThrough } from "node:stream";
 import { withoutState } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
-import { packageRoot, projectRoot } from "@drover/lib/roots";
+import { packageRoot } from "@drover/lib/roots";
 import { seal as sealWith, unseal } from "@drover/lib/sealed-secret";
-import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { SshConnection } from "@drover/lib/ssh/connection";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { imageFolders } from "../../components/apps/app-images";
 import { blockVolumesOf } from "../../components/apps/app-settings";
 import { declaredApps } from "../../components/apps/declared-apps";
@@ -22,50 +25,71 @@ import { exportState } from "../pulumi/deployment";
 import { configFile, stackEnvironment } from "../pulumi/stack";
 import { keepKeysOfBackup, keepKeysOfProjectFiles, keepSealingKeys, keptSealingKeys } from "../secrets/sealing-keys";
 import { SimulatedCluster } from "../test/simulated-cluster";
-import { BlockStorage } from "../volumes/block-storage";
 import { variablesOf } from "./secrets";
 import { serviceFolders } from "./service";
 
 let cluster: SimulatedCluster;
 let pushed: string[];
-let deleted: string[];
 let build: number;
-let volumes: string[];
-/** Those of the volumes that have no files. */
-let emptyVolumes: string[];
 
-vi.mock("@drover/lib/roots", async (original) => {
-  const [{ mkdtempSync }, { tmpdir }] = await Promise.all([import("node:fs"), import("node:os")]);
-  vi.stubEnv("DROVER_STATE_DIR", undefined);
-  return { ...(await original<object>()), projectRoot: mkdtempSync(`${tmpdir()}/drover-install-`) };
-});
+const project = await vi.hoisted(async () => (await import("../test/temporary-project")).useTemporaryProject());
+const { write } = project;
+
+// The commands find the cluster through the project's real state. Mesos, its tasks and the clock are simulated.
 vi.mock("@drover/lib/mesos/scheduler", () => import("../../services/marathon/test/simulated-mesos"));
-vi.mock("../cluster/cluster", () => {
-  const open = (_: string, work: (api: unknown) => unknown) => work(cluster.api);
-  return { withCluster: open, withClusterApi: open };
-});
+vi.mock("../../services/marathon/health/probe", () => ({
+  probeHttp: async () => ({ status: 200, contentType: "text/plain", body: "" }),
+  probeTcp: async () => {},
+}));
+vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
+vi.mock("node:crypto", async (original) => (await import("../test/fast-keys")).withFastKeys(await original()));
+// A build needs a Docker engine.
 vi.mock("../apps/push", () => ({
   async pushToRegistry(_: unknown, folder: string) {
     pushed.push(basename(folder));
     return imageOf(basename(folder));
   },
 }));
-vi.mock("node:crypto", async (original) => (await import("../test/fast-keys")).withFastKeys(await original()));
-vi.mock("../restore/used-volumes", () => ({
-  usedBlockVolumes: async (_: unknown, names: string[]) => names.filter((name) => !emptyVolumes.includes(name)),
-}));
-vi.mock("../terminal/ask", () => ({ isConfirmed: async () => true, readValue: async () => "typed" }));
-// The simulated agents would not pass the examples' health checks.
-vi.mock("../../operations/workloads/await-app", () => ({
-  awaitServices: ({ marathon }: SimulatedCluster["api"], ids: string[]) =>
-    Promise.all(ids.map(async (id) => ({ id, service: await marathon.tryFindApp(id), verdict: { state: "healthy" } }))),
-}));
-vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
 
+/** Ends the tasks that are being killed, passes the health checks that Mesos runs, and lets a second pass. */
 async function tick(): Promise<void> {
   const { mesos } = cluster.marathon;
   for (const task of mesos.inState("TASK_KILLING")) mesos.update(task, "TASK_KILLED");
+  for (const task of mesos.inState("TASK_RUNNING"))
+    if (task.info.health_check) mesos.update(task, "TASK_RUNNING", { healthy: true });
   await cluster.marathon.advance(1);
+}
+
+// The slave's scripts run here, where each block volume is a folder.
+const volumesFolder = join(project.folder, "volumes");
+project.mockCommand("sudo", 'exec "$@"');
+project.mockCommand(
+  "docker",
+  `cd "$PROJECT/volumes"
+case $1.$2 in
+  volume.inspect) echo drover ;;
+  volume.ls) ls ;;
+  volume.rm) rm -rf -- "$3" ;;
+  run.*) ls "$(echo "$*" | sed 's/.* -v \\([^:]*\\):.*/\\1/')" ;;
+esac`,
+);
+vi.spyOn(SshConnection, "connect").mockResolvedValue({
+  exec: async (command: string) => execFileSync("sh", ["-c", command], { encoding: "utf8" }),
+  dial: (address: string, port: number) => cluster.api.link.dial(address, port),
+  onClose() {},
+  close() {},
+} as unknown as SshConnection);
+
+const volumes = (): string[] => readdirSync(volumesFolder);
+const fillVolume = (name: string) => write(`volumes/${name}/data`, "");
+
+/** Gives the next prompt its answer. */
+function type(text: string, isTTY = false): void {
+  const stdin = Object.assign(new PassThrough(), { isTTY });
+  stdin.write(`${text}\n`);
+  if (!isTTY) stdin.end();
+  const spy = vi.spyOn(process, "stdin", "get").mockReturnValue(stdin as never);
+  onTestFinished(() => spy.mockRestore());
 }
 
 const secretsKey = sealingKeyOf({ caKey: "first CA" });
@@ -74,11 +98,6 @@ const secretsKey = sealingKeyOf({ caKey: "first CA" });
 const oldKey = "0d".repeat(32);
 
 const imageOf = (name: string) => `docker.marathon.mesos:5000/${name}@sha256:${String(build).repeat(64)}`;
-
-function write(path: string, content: unknown): void {
-  mkdirSync(dirname(join(projectRoot, path)), { recursive: true });
-  writeFileSync(join(projectRoot, path), typeof content === "string" ? content : JSON.stringify(content));
-}
 
 const local = "config:\n  drover:cloud: docker # a comment\n  drover:slaves: '2'\n  drover:zones: [a, b, c]\n";
 const useAzure = () => write("stacks/Pulumi.local.yaml", readFileSync("stacks/Pulumi.azure.yaml", "utf8"));
@@ -114,39 +133,33 @@ function writeShop(install = "spread: db\nsecrets: { TOKEN: generate }\nconnect:
 /** The state of a running cluster, whose sealing key is derived from `caKey`. */
 function writeState(caKey: string): void {
   const resources = [
-    { urn: "stack", type: "pulumi:pulumi:Stack", outputs: { ssh: {}, machines: [] } },
+    { urn: "stack", type: "pulumi:pulumi:Stack", outputs: cluster.outputs },
     { urn: "identity", type: "drover:index:Identity", outputs: { generations: [{ caKey }] } },
   ];
   const latest = { secrets_providers: { type: "passphrase", state: { salt: newSalt(pulumiContext()) } }, resources };
-  write("Pulumi.yaml", "name: drover\n");
   write(".drover/bin/pulumi", "");
   write(".drover/backend/.pulumi/meta.yaml", "version: 1\n");
   write(".drover/backend/.pulumi/stacks/drover/local.json", { version: 3, checkpoint: { latest } });
 }
 
 async function startCluster(caKey: string): Promise<void> {
-  writeState(caKey);
   cluster = await SimulatedCluster.start(sealingKeyOf({ caKey }));
-  Object.assign(cluster.api, { name: "local" });
-  const request = cluster.api.request.bind(cluster.api);
-  vi.spyOn(cluster.api, "request").mockImplementation(async (...args) =>
-    args[1] === "/api/volumes" ? { volumes: volumes.map((name) => ({ name, sizeGb: 2 })) } : request(...args),
-  );
+  cluster.marathon.mesos.zones = { "agent-1": "a", "agent-2": "b" };
+  cluster.listVolumes = () => volumes().map((name) => ({ name, sizeGb: 2 }));
+  writeState(caKey);
 }
 
 beforeEach(async () => {
   vi.stubEnv("PULUMI_CONFIG_PASSPHRASE", "of this test");
   vi.stubEnv("PULUMI_BACKEND_URL", localBackendUrl);
-  [pushed, deleted, build] = [[], [], 1];
-  vi.spyOn(BlockStorage.prototype, "remove").mockImplementation(async (name) => void deleted.push(name));
+  [pushed, build] = [[], 1];
   vi.stubEnv("DROVER_ENV", "local");
-  rmSync(join(projectRoot, "apps"), { recursive: true, force: true });
+  for (const folder of [join(project.folder, "apps"), volumesFolder]) rmSync(folder, { recursive: true, force: true });
+  mkdirSync(volumesFolder);
   write("stacks/Pulumi.local.yaml", local);
   writeShop();
-  [volumes, emptyVolumes] = [[], []];
   await startCluster("first CA");
 });
-afterAll(() => rmSync(projectRoot, { recursive: true }));
 
 const install = (...args: string[]) => cluster.run(addInstall, ...args, "-e", "local");
 const uninstall = (...args: string[]) => cluster.run(addUninstall, ...args, "--yes", "-e", "local");
@@ -210,7 +223,7 @@ describe("install", () => {
   });
 
   it("neither replaces nor removes an unrelated app with the same id", async () => {
-    await cluster.run(addDeploy, cluster.file({ id: "shop/web", cmd: "mine", instances: 0 }));
+    await cluster.run(addDeploy, cluster.file({ id: "shop/web", cmd: "mine", instances: 0 }), "-e", "local");
     expect((await install("shop")).stderr).toContain("would replace shop/web");
     expect((await uninstall("shop")).stderr).toContain("shop is not installed");
     expect(await app("shop/web")).toMatchObject({ cmd: "mine" });
@@ -219,7 +232,7 @@ describe("install", () => {
   it("does not pin a running app with a volume when the cluster gains zones", async () => {
     write("stacks/Pulumi.local.yaml", local.replace("[a, b, c]", "[b]"));
     await install("shop");
-    volumes = ["pgdata"];
+    fillVolume("pgdata");
     write("stacks/Pulumi.local.yaml", local);
     expect(await install("shop")).toMatchObject({ code: 0 });
     expect((await app("shop/db-1")).constraints).toEqual([]);
@@ -229,14 +242,14 @@ describe("install", () => {
     const volumeOf = async (id: string) => blockVolumesOf({ ...(await app(id)) });
     await install("shop");
     const shown = JSON.stringify(withoutState("app", { ...(await app("shop/db-1")) }));
-    const switched = await cluster.run(addDeploy, cluster.file(shown.replace('"pgdata"', '"pgback"')));
+    const switched = await cluster.run(addDeploy, cluster.file(shown.replace('"pgdata"', '"pgback"')), "-e", "local");
     expect(switched.stderr).toContain("shop/db-1 switches from the volume pgdata to the volume pgback");
     expect((await install("shop", "--set", "mem=400")).stderr).toContain("shop/db-1 keeps its volume pgback");
     expect([await volumeOf("shop/db-1"), await volumeOf("shop/db-2")]).toEqual([["pgback"], ["shop_2"]]);
     expect((await install("shop", "--set", "db-1.volume=")).stderr).toContain(
       "from the volume pgback to the volume pgdata",
     );
-    expect((await cluster.run(addRollback, "shop/db-1")).stderr).toContain(
+    expect((await cluster.run(addRollback, "shop/db-1", "-e", "local")).stderr).toContain(
       "from the volume pgdata to the volume pgback",
     );
     await install("shop", "--declare");
@@ -245,7 +258,8 @@ describe("install", () => {
   });
 
   it("generates a secret for a volume that exists and is empty, but not for another one with data", async () => {
-    [volumes, emptyVolumes] = [["pgdata", "pgback"], ["pgdata"]];
+    mkdirSync(join(volumesFolder, "pgdata"));
+    fillVolume("pgback");
     expect((await install("shop", "--set", "db-1.volume=pgback")).stderr).toContain("the data in pgback may depend");
     expect(await install("shop")).toMatchObject({ code: 0, stderr: expect.stringContaining("generating TOKEN") });
   });
@@ -264,11 +278,10 @@ describe("install", () => {
 
   it("does not invent a password for an app that was deployed without one", async () => {
     await cluster.run(addDeploy, "apps/postgis/app.json", "-e", "local");
-    const { isTTY } = process.stdin;
-    process.stdin.isTTY = true;
-    onTestFinished(() => void Object.assign(process.stdin, { isTTY }));
+    type("yes", true);
     expect((await install("postgis")).stderr).toContain("postgis already runs without POSTGRES_PASSWORD");
     const source = await seal("x");
+    type("yes", true);
     await install("postgis", "--set", `POSTGRES_PASSWORD=${source}`);
     expect((await app("postgis")).env).toEqual({ POSTGRES_PASSWORD: source });
   });
@@ -286,7 +299,7 @@ describe("install", () => {
     ["shop --set TOKEN=plain", "drover secrets seal"],
     ["shop --set db.instances=2", "must be less than or equal to 1"],
   ])("rejects %s before it builds or changes anything", async (line, message) => {
-    if (line.includes("volumeGb")) volumes = ["pgdata"];
+    if (line.includes("volumeGb")) fillVolume("pgdata");
     expect(await install(...line.split(" "))).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
     expect([pushed, ids()]).toEqual([[], []]);
   });
@@ -304,17 +317,17 @@ describe("install", () => {
 describe("uninstall", () => {
   it("removes the apps and their group, and keeps volumes until it is asked to delete them", async () => {
     await install("shop");
-    volumes = ["pgdata"];
+    for (const name of ["pgdata", "other"]) fillVolume(name);
     expect(await uninstall("shop")).toMatchObject({ code: 0, stderr: expect.stringContaining("Kept pgdata") });
-    expect([ids(), deleted]).toEqual([[], []]);
+    expect([ids(), volumes()]).toEqual([[], ["other", "pgdata"]]);
     expect(cluster.marathon.leader.state.root.groups.has("/shop")).toBe(false);
     await uninstall("shop", "--delete-data");
-    expect(deleted).toEqual(["pgdata"]);
+    expect(volumes()).toEqual(["other"]);
   });
 
   it("prints the secret and the settings, and install does not generate a secret for the kept data", async () => {
     await install("shop", "--set", "web.mem=300");
-    volumes = ["pgdata"];
+    fillVolume("pgdata");
     const { env } = await app("shop/web");
     const printed = [...(await uninstall("shop")).stderr.matchAll(/--set '?([^'\s]+)/g)];
     expect(keptSealingKeys("local")).toEqual([secretsKey]);
@@ -328,7 +341,7 @@ describe("uninstall", () => {
 
   it("prints a command that still works once the cluster has another key", async () => {
     await install("shop");
-    volumes = ["pgdata"];
+    fillVolume("pgdata");
     const token = unseal(secretsKey, String((await app("shop/web")).env.TOKEN));
     const printed = [...(await uninstall("shop")).stderr.matchAll(/--set '?([^'\s]+)/g)];
     const newKey = sealingKeyOf({ caKey: "second CA" });
@@ -339,7 +352,7 @@ describe("uninstall", () => {
 
   it("keeps other apps in the group", async () => {
     await install("shop");
-    await cluster.run(addDeploy, cluster.file({ id: "shop/mine", cmd: "serve", instances: 0 }));
+    await cluster.run(addDeploy, cluster.file({ id: "shop/mine", cmd: "serve", instances: 0 }), "-e", "local");
     await uninstall("shop");
     expect(ids()).toEqual(["/shop/mine"]);
   });
@@ -349,10 +362,10 @@ describe("uninstall", () => {
     writeShop("", { cmd: "serve", role: "shop", instances: 0, container: { type: "MESOS", volumes: state } });
     expect(await install("shop")).toMatchObject({ code: 0 });
     expect((await uninstall("shop")).stderr).toContain("removing shop/web destroys its persistent volumes");
-    volumes = ["pgdata"];
+    fillVolume("pgdata");
     write("stacks/Pulumi.local.yaml", `${local}  drover:blockVolumes: { pgdata: { sizeGb: 2 } }\n`);
     expect((await uninstall("shop", "--delete-data")).stderr).toContain("pgdata is declared in drover:blockVolumes");
-    expect([ids().length, deleted]).toEqual([3, []]);
+    expect([ids().length, volumes()]).toEqual([3, ["pgdata"]]);
   });
 });
 
@@ -411,7 +424,7 @@ describe("declared services", () => {
   });
 
   it("--declare does not generate a secret for data that exists", async () => {
-    volumes = ["pgdata"];
+    fillVolume("pgdata");
     expect((await install("shop", "--declare")).stderr).toContain("may depend on an earlier TOKEN");
     expect(readFileSync(configFile("local"), "utf8")).toBe(local);
   });
@@ -463,7 +476,10 @@ describe("sealed values", () => {
   });
 
   it("secrets seal saves the cluster's key once", async () => {
-    const run = () => cluster.run(addSecrets, "seal", "-e", "local");
+    const run = () => {
+      type("typed");
+      return cluster.run(addSecrets, "seal", "-e", "local");
+    };
     expect(await run()).toMatchObject({
       stdout: `${await seal("typed")}\n`,
       stderr: expect.stringContaining("Commit"),

@@ -21,13 +21,17 @@ export const secretsKey = "5e".repeat(32);
 
 /**
  * Runs commands against the real Marathon and Chronos APIs, on a simulated Mesos with a fake clock. The test file must
- * mock `@drover/lib/mesos/scheduler`, and route `withCluster` and `withClusterApi` to `api`.
+ * mock `@drover/lib/mesos/scheduler`. It either writes `outputs` into a project's state, or routes `withCluster` and
+ * `withClusterApi` to `api`.
  */
 export class SimulatedCluster {
   readonly folder = mkdtempSync(join(tmpdir(), "drover-commands-"));
   /** Sandbox files by `<task id>/<name>`. */
   readonly sandboxes: Record<string, string> = {};
   api!: ClusterApi;
+  /** As in the stack's state. An SSH connection must lead to `api.link`. */
+  outputs!: object;
+  listVolumes = (): object[] => [{ name: "pgdata", sizeGb: 2, holder: { slave: "slave-001" } }];
 
   private constructor(
     readonly marathon: SimulatedMarathon,
@@ -54,6 +58,13 @@ export class SimulatedCluster {
       machineName: () => "slave-000",
       getPublic: async () => ({ status: 200, body: "" }),
     });
+    cluster.outputs = {
+      endpoints: { ...api.endpoints, marathon: marathon.url },
+      frontDoorAddress: "127.0.0.1",
+      credentials: { username: "admin", password: "secret" },
+      machines: [{ hostname: "ops100", role: "core", address: "127.0.0.1", instance: "0" }],
+      ssh: { user: "drover", privateKey: "unused" },
+    };
     onTestFinished(async () => {
       await marathon.close();
       server.close().closeAllConnections();
@@ -62,25 +73,31 @@ export class SimulatedCluster {
     return cluster;
   }
 
-  /** Chronos, and what commands read from the Mesos master, an agent and the console. */
+  /** Chronos, and what commands read from the Mesos master, an agent, a volume driver and the console. */
   private routes(secretsKey: string): Router {
     const router = new Router({ onError: errorReply, onUnexpectedError: () => {} });
     const { leader } = this.chronos;
     const options = { leaderOf: () => leader, defaults: jobDefaults, secretsKey, historyLimit: 5 };
     addJobRoutes(router, "/v1/scheduler", false, options);
-    const volumes = [{ name: "pgdata", sizeGb: 2, holder: { slave: "slave-001" } }];
+    const snapshots = [{ name: "monday", volume: "pgdata", sizeGb: 2 }];
+    const volumes = () => json({ volumes: this.listVolumes(), snapshots });
+    const agents = [{ agent_info: { id: { value: "agent" }, hostname: "10.0.0.20" }, active: true }];
     return router
       .on("GET", "/v1/scheduler/leader", () => json({ leader: "10.0.0.10:4400" }))
       .on("DELETE", "/v1/scheduler/task/kill/:name", async ({ params: { name = "" } }) => {
         await this.chronos.actions.killTasks(name);
         return json({});
       })
-      .on("GET", "/api/volumes", () => json({ volumes, snapshots: [{ name: "monday", volume: "pgdata", sizeGb: 2 }] }))
+      .on("GET", "/api/volumes", volumes)
+      .on("GET", "/volumes", volumes)
+      .on("GET", "/metrics/snapshot", () => json({ "master/elected": 1, "registrar/log/recovered": 1 }))
       .on("GET", "/state-summary", () =>
         json({ slaves: [{ id: "agent", hostname: "10.0.0.20" }], frameworks: [{ id: "c", name: "chronos" }] }),
       )
       .on("POST", "/api/v1", async ({ request }) => {
-        const { path = "", offset, length } = JSON.parse(await text(request)).read_file ?? {};
+        const call = JSON.parse(await text(request));
+        if (call.type === "GET_AGENTS") return json({ get_agents: { agents } });
+        const { path = "", offset, length } = call.read_file ?? {};
         const [, taskId, name] = /executors\/(.+)\/runs\/latest\/(.*std(?:out|err))$/.exec(path) ?? [];
         if (name === undefined) return json({}, 404);
         const bytes = Buffer.from(this.sandboxes[`${taskId}/${name}`] ?? "");

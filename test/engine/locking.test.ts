@@ -28,10 +28,6 @@ vi.mock("../../cli/host/preflight", async (original) => ({
   checkPorts() {},
 }));
 vi.mock("../../cli/setup");
-vi.mock("../../cli/steps/step");
-vi.mock("../../cli/host/inotify");
-vi.mock("../../cli/host/subnet");
-vi.mock("../../cli/terminal/progress");
 vi.mock("../../cli/pulumi/update");
 
 const stack = "shared";

@@ -25,6 +25,8 @@ export class SimulatedMesos {
   readonly tasks: SimulatedTask[] = [];
   /** Agents that make offers. */
   readonly agents = new Set(["agent-1", "agent-2"]);
+  /** The zones of the agents that have one. */
+  zones: Record<string, string> = {};
   /** Called before a task is added. */
   onLaunch: (task: SimulatedTask) => void = () => {};
   driver: SchedulerDriver | undefined;
@@ -63,6 +65,7 @@ export class SimulatedMesos {
       offerOf(
         id,
         free.flatMap(({ agentId, resources }) => (agentId === id ? resources : [])),
+        this.zones[id],
       ),
     );
     if (offers.length > 0) this.send({ type: "OFFERS", offers: { offers } });
@@ -159,7 +162,7 @@ function volumeIdsIn(resources: readonly Resource[] = []): string[] {
   return resources.flatMap(({ disk }) => disk?.persistence?.id ?? []);
 }
 
-function offerOf(agentId: string, reserved: Resource[]): Offer {
+function offerOf(agentId: string, reserved: Resource[], zone?: string): Offer {
   const scalar = (name: string): Resource => ({ name, type: "SCALAR", scalar: { value: 100_000 } });
   const ports: Resource = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 1, end: 65_535 }] } };
   return {
@@ -167,6 +170,7 @@ function offerOf(agentId: string, reserved: Resource[]): Offer {
     framework_id: { value: "framework" },
     agent_id: { value: agentId },
     hostname: agentId,
+    ...(zone && { attributes: [{ name: "zone", type: "TEXT", text: { value: zone } }] }),
     resources: [...["cpus", "mem", "disk"].map(scalar), ports, ...reserved],
   };
 }
