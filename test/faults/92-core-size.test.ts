@@ -92,8 +92,11 @@ async function resize(ids: number[], before?: () => Promise<void>): Promise<void
     .filter(({ role }) => role === "slave")
     .map(({ address }) => new PublicEndpoint({ ...values, frontDoorAddress: address }));
   const served = ({ status }: { status: number }) => ensure(status === 200, status);
+  const askProxies = () => proxies.map((proxy) => proxy.requestPlain("demo-nginx", "/", 80).then(served));
+  // A deployment waits only for the core's proxies.
+  await until("the app on every slave's proxy", 60, () => Promise.all(askProxies()));
   const outages = new Outages({
-    app: () => Promise.any(proxies.map((proxy) => proxy.requestPlain("demo-nginx", "/", 80).then(served))),
+    app: () => Promise.any(askProxies()),
     frontDoor: () => frontDoor.request("demo-nginx", "/").then(served),
     mesos: () => frontDoor.mesos("/weights"),
   });
