@@ -6,6 +6,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from "node:fs";
@@ -14,7 +15,8 @@ import { join } from "node:path";
 import type { Backup } from "@drover/lib/backup/contents";
 import { FolderDestination, openFolder } from "@drover/lib/backup/folder";
 import { writeSample } from "@drover/lib/backup/test/samples";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
+import { stubPlatform } from "../host/test/other-hosts";
 import { copySavedPath, findSavedPath, listSavedFiles, type SavedFile } from "./saved-files";
 
 // Volumes that are restic snapshots are tested in test/cluster.
@@ -69,4 +71,15 @@ it("rejects a path that is not in the backup, and leaves no folder", async () =>
   expect(existsSync(join(root, "new"))).toBe(false);
   expect(() => at("/../x")).toThrow('must not contain ".."');
   expect(() => at("1/x")).toThrow("starts with one of: shared-volume:gv0");
+});
+
+it("on macOS, uses GNU tar, or says how to install it", async () => {
+  const [tar, bin] = [execFileSync("sh", ["-c", "command -v tar"]).toString().trim(), mkdtempSync(join(root, "bin-"))];
+  symlinkSync(tar, join(bin, "tar"));
+  stubPlatform("darwin");
+  vi.stubEnv("PATH", bin);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(list("")).rejects.toThrow("brew install gnu-tar");
+  symlinkSync(tar, join(bin, "gtar"));
+  expect(await list("")).toHaveLength(oddNames.length + 3);
 });

@@ -75,10 +75,14 @@ export function tarMember(archive: Archive, path: string): string[] {
 const notFound = (saved: SavedPath): Error =>
   new Error(`the backup has no ${displayPath(saved)}. List its files with: drover backups --files ${saved.name}`);
 
+const noGnuTar = "reading files from this backup needs GNU tar. On macOS, run: brew install gnu-tar";
+
 /** Runs the host's tar on an archive. The stream ends only if tar succeeds. */
 function tarOn(backup: Backup, saved: SavedPath, options: readonly string[]): Readable {
   const args = ["--ignore-zeros", "--numeric-owner", ...options, "-f", "-", ...tarMember(saved.archive, saved.path)];
-  const tar = spawn("tar", args, { env: { ...process.env, LC_ALL: "C" } });
+  // macOS's own tar lacks these options.
+  const program = process.platform === "linux" ? "tar" : "gtar";
+  const tar = spawn(program, args, { env: { ...process.env, LC_ALL: "C" } });
   const output = tar.stdout.pipe(new PassThrough(), { end: false }).once("close", () => tar.kill());
   const run = async () => {
     const fed = pipeline(backup.read(saved.archive), tar.stdin).catch((error: NodeJS.ErrnoException) => {
@@ -89,7 +93,10 @@ function tarOn(backup: Backup, saved: SavedPath, options: readonly string[]): Re
     if (code === 0) return void output.end();
     throw /Not found in archive/.test(errors) ? notFound(saved) : new Error(`tar failed: ${errors.trim()}`);
   };
-  run().catch((error: Error) => output.destroy(error));
+  run().catch((error: NodeJS.ErrnoException) => {
+    const isMissing = error.code === "ENOENT" && error.path === program;
+    output.destroy(isMissing ? new Error(noGnuTar) : error);
+  });
   return output;
 }
 
