@@ -166,7 +166,9 @@ describe("task limits", () => {
 });
 
 it("AppArmor has denied nothing", async () => {
-  expect(await guest.run("dmesg")).not.toContain('apparmor="DENIED"');
+  const log = await guest.run("dmesg");
+  expect(log).toContain('apparmor="STATUS"');
+  expect(log).not.toContain('apparmor="DENIED"');
 });
 
 inFullSize("`down` gives the slave its own resolver back", async () => {
