@@ -21,6 +21,7 @@ export function zooKeeper(machine: PlannedCore, { environment }: CoreContext): S
     memoryMb,
     cpus: 1,
     // Every other service reconnects during an election. If that delays it, slaves lose their volume leases.
+    // This is 16 times the default weight on cgroup v1, and about 6 times on v2.
     cpuShares: 16_384,
     env: {
       ZOO_MY_ID: String(machine.id),
