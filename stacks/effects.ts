@@ -294,7 +294,7 @@ export const effects: Readonly<Record<string, Effect>> = {
   ...all("registry", ["username", "password"], cloud),
   readyTimeoutSeconds: {
     core: [...restart("backup"), files],
-    slave: [...restart("mesos-agent", "volumes"), files],
+    slave: [...restart("haproxy", "mesos-agent", "volumes"), files],
     note: "Values up to 300 change no machine.",
   },
   internalAuth: fixed,

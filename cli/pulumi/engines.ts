@@ -1,4 +1,5 @@
 import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { responseFrom } from "@drover/lib/waits";
 import { quickKeyExchange } from "../../operations/docker/ssh-connection";
 import { cloudFacts } from "../../stacks/clouds";
@@ -19,7 +20,7 @@ export interface Engine {
 
 /** A missing machine must not delay the update that recreates it for long. */
 const localTimeoutMs = 60_000;
-const machineTimeoutMs = 20_000;
+const remoteTimeoutMs = 20_000;
 
 /** Decodes a provider's input. Pulumi stores lists as JSON text, and may wrap them as secrets. */
 function inputOf<T>(value: unknown): T | undefined {
@@ -41,7 +42,7 @@ function machineEngine(machine: string, host: string, sshOpts: readonly string[]
     docker: (args) =>
       responseFrom(
         machine,
-        exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeoutMs }),
+        exec("ssh", ssh(shellCommand(["docker", ...args])), { cwd: root, timeoutMs: machineTimeout(remoteTimeoutMs) }),
       ),
     known: new Map(),
   };

@@ -1,4 +1,5 @@
 import { edgePort, marathonPort } from "@drover/lib/ports";
+import { scaledTimeout } from "@drover/lib/ready-timeout";
 import type { Environment, PlannedSlave } from "../../stacks/environment";
 import type { ImageName, ServiceName } from "../../stacks/settings/services";
 import { renderEnvFile } from "../../templates/cloud-init/env-file";
@@ -65,7 +66,7 @@ export function volumeDriverPart(slave: PlannedSlave, args: SlaveServiceArgs): C
       }),
     },
     // Nothing renews the leases while a broken driver is rolled back. This command only reads an empty folder.
-    prepare: `if ${runsOtherImage("volumes", image)}; then ${trialRun("volumes", [image, "store show trial"], "^null$")}; fi`,
+    prepare: `if ${runsOtherImage("volumes", image)}; then ${trialRun(environment, "volumes", [image, "store show trial"], "^null$")}; fi`,
     check: driverListens,
   };
 }
@@ -115,7 +116,8 @@ export function proxyPart({ environment, imageOf }: SlaveServiceArgs): ConfigPar
     command: proxyCommandWith,
     paths: proxyPaths,
     machinePaths: proxyMachinePaths,
-    prepare: [waitForRoutes],
+    prepare: [waitForRoutes(environment)],
+    readyTimeoutSeconds: environment.readyTimeoutSeconds,
     ...limits,
     after: ["edge.service"],
   });
@@ -139,7 +141,7 @@ export function proxyPart({ environment, imageOf }: SlaveServiceArgs): ConfigPar
     ],
     units: { "haproxy.service": unit },
     // A rollback to a unit without the handover would close connections, so find what can be found beforehand.
-    prepare: `if ${isChanged}; then ${trialRun("haproxy", validate, "^Configuration file is valid")}; fi`,
+    prepare: `if ${isChanged}; then ${trialRun(environment, "haproxy", validate, "^Configuration file is valid")}; fi`,
     check: httpCheck("127.0.0.1", slaveProxyPort, HEALTH_PATH, "200"),
   };
 }
@@ -153,12 +155,13 @@ function runsOtherImage(container: string, image: string): string {
  * Shell commands that run a container without network or privileges, and exit unless it prints the expected line.
  * @param words the shell words of `docker run`, with the image
  */
-function trialRun(service: ServiceName, words: readonly string[], expected: string): string {
+function trialRun(environment: Environment, service: ServiceName, words: readonly string[], expected: string): string {
   const name = `trial-${service}`;
+  const seconds = scaledTimeout(trialTimeoutSeconds, environment.readyTimeoutSeconds);
   const remove = `docker rm --force ${name} >/dev/null 2>&1 || true`;
   const run = `docker run --rm --name ${name} --network=none ${confinedOptions().join(" ")} ${words.join(" ")}`;
   const fail = `${remove}; printf 'the new ${service} failed a trial run: %s\\n' "\${output:-no output}" >&2; exit 1`;
-  return `${remove}; output=$(timeout -s KILL ${trialTimeoutSeconds} ${run} 2>&1) && echo "$output" | grep -q '${expected}' || { ${fail}; }`;
+  return `${remove}; output=$(timeout -s KILL ${seconds} ${run} 2>&1) && echo "$output" | grep -q '${expected}' || { ${fail}; }`;
 }
 
 function authOf(environment: Environment) {

@@ -1,4 +1,5 @@
 import { edgePort, marathonPort } from "@drover/lib/ports";
+import { scaledTimeout } from "@drover/lib/ready-timeout";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { aliasHosts } from "../../templates/haproxy/alias";
 import { auditScript } from "../../templates/haproxy/audit";
@@ -37,7 +38,8 @@ export const proxyCapabilities = ["KILL", "NET_BIND_SERVICE", "SETGID", "SETUID"
 export const proxyMachinePaths = { socketDir: "/run/drover-haproxy", routesDir: `${dataFolder}/edge` };
 
 /** A shell command that waits until the route controller has written the files that HAProxy needs. */
-export const waitForRoutes = `timeout 120 sh -c "until [ -e ${proxyMachinePaths.routesDir}/current ]; do sleep 0.2; done"`;
+export const waitForRoutes = ({ readyTimeoutSeconds }: Environment): string =>
+  `timeout ${scaledTimeout(120, readyTimeoutSeconds)} sh -c "until [ -e ${proxyMachinePaths.routesDir}/current ]; do sleep 0.2; done"`;
 
 /** The shared folders on the machine. Routes survive a reboot, so apps are served before Marathon responds. */
 export const proxyFolders = {

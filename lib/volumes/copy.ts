@@ -3,6 +3,7 @@ import type { Member } from "../http/tunnel";
 import { retry } from "../poll";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { shellWord } from "../ssh/shell";
+import { machineTimeout } from "../ssh/timeouts";
 
 export type Shell = Pick<SshConnection, "exec" | "close">;
 
@@ -118,7 +119,10 @@ export async function withVolumeCopy<T>(
   const folders = volumes.map(({ from, to }) => ({ from: folderOf(source, from), to: folderOf(target, to) }));
   const shells: Shell[] = [];
   const open = async (slave: VolumeHost) => {
-    const shell = await retry(() => slave.connect(), { timeoutMs: connectTimeoutMs, intervalMs: 2_000 });
+    const shell = await retry(() => slave.connect(), {
+      timeoutMs: machineTimeout(connectTimeoutMs),
+      intervalMs: 2_000,
+    });
     shells.push(shell);
     const python = await shell.exec("command -v python3 || true", commandTimeoutMs);
     if (python === "")
@@ -170,7 +174,9 @@ async function assertFits(
   const needed = lastNumber(await reader.exec(usage, commandTimeoutMs));
   const available = () => writer.exec(`sudo df -B1 --output=avail ${to}`, commandTimeoutMs);
   const retryIf = ({ message }: Error) => message.includes("exited with code 1:");
-  const free = lastNumber(await retry(available, { timeoutMs: createTimeoutMs, intervalMs: 250, retryIf }));
+  const free = lastNumber(
+    await retry(available, { timeoutMs: machineTimeout(createTimeoutMs), intervalMs: 250, retryIf }),
+  );
   if (needed <= free) return needed;
   throw new CannotMove(
     `${target.hostname} has ${Math.floor(free / 2 ** 20)} MB of disk space free, and the data needs ${megabytes(needed)}. Free some space there, or choose another slave with \`drover volumes move --to\``,

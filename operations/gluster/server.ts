@@ -1,6 +1,7 @@
 import { poll, retry } from "@drover/lib/poll";
 import { SshConnection, type SshTarget } from "@drover/lib/ssh/connection";
 import { shellCommand, sudoScript } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { type Peer, parsePool, parseVolumeInfo, type VolumeInfo } from "./parse";
 
 /** Slightly longer than the gluster CLI's own 120 s timeout, so that its error message is reported. */
@@ -38,7 +39,7 @@ export class GlusterServer {
   /** Runs a shell script as root. @throws Error with the script's stderr */
   async root(script: string): Promise<string> {
     try {
-      return await this.connection.exec(sudoScript(script), commandTimeoutMs);
+      return await this.connection.exec(sudoScript(script), machineTimeout(commandTimeoutMs));
     } catch (error) {
       // Omit the script, which would bury the error message.
       const stderr = /exited with code \d+: (.+)$/s.exec((error as Error).message)?.[1];
@@ -55,7 +56,7 @@ export class GlusterServer {
       output = await this.root(command);
       return !hasFailed() || !busy.test(output);
     };
-    await poll(isDone, { timeoutMs: busyTimeoutMs, intervalMs: pollMs });
+    await poll(isDone, { timeoutMs: machineTimeout(busyTimeoutMs), intervalMs: pollMs });
     if (hasFailed()) throw new Error(`\`gluster ${args.join(" ")}\` on ${this.hostname}: ${output.trim()}`);
     return output;
   }

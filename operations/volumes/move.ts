@@ -5,6 +5,7 @@ import type { RejectReason } from "@drover/lib/marathon/reject-reasons";
 import type { InstanceVolumes, VolumeMove } from "@drover/lib/marathon/types";
 import type { MesosOperator } from "@drover/lib/mesos/operator";
 import { poll, retry, untilAborted } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { CannotMove, folderOf, type VolumeHost, withVolumeCopy } from "@drover/lib/volumes/copy";
 import { describeReasons } from "../placement/relocation";
 import type { Progress } from "../progress";
@@ -80,9 +81,11 @@ export async function moveVolumes(context: MoveContext, instance: InstanceVolume
 async function copyAndCommit(context: MoveContext, instance: InstanceVolumes, report: Progress): Promise<VolumeHost> {
   const { cluster, source } = context;
   const probe = () => tasksOn(cluster.link.dial, source);
-  await retry(probe, { timeoutMs: agentTimeoutMs, intervalMs: 2 * pollMs }).catch(({ message }: Error) => {
-    throw new CannotMove(`its agent does not respond (${message}). Start the slave and its agent, then retry`);
-  });
+  await retry(probe, { timeoutMs: machineTimeout(agentTimeoutMs), intervalMs: 2 * pollMs }).catch(
+    ({ message }: Error) => {
+      throw new CannotMove(`its agent does not respond (${message}). Start the slave and its agent, then retry`);
+    },
+  );
   const move = await MoveSession.begin(cluster.marathon, instance, context.targets(0));
   try {
     const { target, volumes } = await awaitTarget(context, move);
@@ -164,8 +167,8 @@ async function awaitDeletion({ mesos, source }: MoveContext, instance: InstanceV
     const command = folders.map((folder) => `sudo test ! -e ${folder}`).join(" && ");
     const shell = await source.connect();
     const retryIf = ({ message }: Error) => message.includes("exited with code 1:");
-    await retry(() => shell.exec(command, deleteTimeoutMs), {
-      timeoutMs: deleteTimeoutMs,
+    await retry(() => shell.exec(command, machineTimeout(deleteTimeoutMs)), {
+      timeoutMs: machineTimeout(deleteTimeoutMs),
       intervalMs: pollMs,
       retryIf,
     }).finally(() => shell.close());

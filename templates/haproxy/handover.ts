@@ -1,5 +1,6 @@
 // Restarts a slave's HAProxy without closing a connection. See "Replacing HAProxy" in docs/design/routing.md.
 
+import { scaledTimeout } from "@drover/lib/ready-timeout";
 import { type ContainerUnitArgs, dockerRun, expanded, renderUnit, unitWord } from "../cloud-init/unit";
 import type { MachineFile } from "../machine/config";
 import type { EdgePaths } from "./base";
@@ -48,7 +49,9 @@ export function proxyHandover(args: HandoverArgs): { unit: string; script: Machi
 }
 
 /** Perl talks to the sockets, because perl-base is part of every Debian system. */
-function renderScript({ paths, machinePaths }: HandoverArgs): string {
+function renderScript({ paths, machinePaths, readyTimeoutSeconds = 0 }: HandoverArgs): string {
+  const startSeconds = scaledTimeout(startTimeoutSeconds, readyTimeoutSeconds);
+  const removeSeconds = scaledTimeout(20, readyTimeoutSeconds);
   return `#!/bin/sh
 # Hands the listening sockets from one HAProxy container to the next. Run by haproxy.service.
 #   haproxy            serves, or is starting
@@ -83,7 +86,7 @@ retire() {
 # Docker may already be removing the container, and frees its name only afterwards.
 remove() {
   docker rm --force haproxy >/dev/null 2>&1 || true
-  timeout 20 sh -c 'while docker container inspect haproxy >/dev/null 2>&1; do sleep 0.1; done'
+  timeout ${removeSeconds} sh -c 'while docker container inspect haproxy >/dev/null 2>&1; do sleep 0.1; done'
 }
 
 # Completes or undoes an interrupted handover. It counts as done once master.sock leads to the new container.
@@ -132,9 +135,9 @@ commit)
     polls=$((polls + 1))
     # The time that Docker needs to pull the image and create the container does not count.
     [ $((polls % 20)) = 0 ] && containers=$(list) && [ "$(field haproxy 2)" = running ] || continue
-    deadline=\${deadline:-$(($(date +%s) + ${startTimeoutSeconds}))}
+    deadline=\${deadline:-$(($(date +%s) + ${startSeconds}))}
     if [ "$LISTENERS_FROM" != /dev/null ] && [ "$(date +%s)" -ge "$deadline" ]; then
-      echo "the new HAProxy did not serve within ${startTimeoutSeconds} s; the previous one keeps serving" >&2
+      echo "the new HAProxy did not serve within ${startSeconds} s; the previous one keeps serving" >&2
       exit 1
     fi
   done

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { build, configText, machineFiles, machineImages, machineUnits, ofType, shipped } from "./program";
+import { build, configText, machineFiles, machineImages, machineParts, machineUnits, ofType, shipped } from "./program";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -60,4 +60,25 @@ it("readyTimeoutSeconds above its default extends the units' timeouts in proport
   };
   expect(await timeoutsWith("20")).toEqual(["120", undefined, undefined, "5secs"]);
   expect(await timeoutsWith("3000")).toEqual(["1200", "[Service]\nTimeoutStartSec=900\n", "70", "15secs"]);
+});
+
+it.each([
+  ["20", [30, 30, 120, 20]],
+  ["3000", [300, 300, 1200, 200]],
+])("readyTimeoutSeconds of %s limits trial runs and the proxy's start to %j s", async (seconds, expected) => {
+  const built = await build("machines", { ...withKey, "drover:readyTimeoutSeconds": seconds });
+  const [parts, files] = [machineParts(built, "slave-000"), machineFiles(built, "slave-000")];
+  const found = [
+    ...["volumes", "haproxy"].map((name) => /KILL (\d+)/.exec(parts.get(name)?.prepare ?? "")),
+    /timeout (\d+) /.exec(files.get("/etc/systemd/system/haproxy.service") ?? ""),
+    /within (\d+) s/.exec(files.get("/usr/local/sbin/drover-haproxy-handover") ?? ""),
+  ];
+  expect(found.map((match) => Number(match?.[1]))).toEqual(expected);
+});
+
+it("a task's death or a flood of processes does not stop the agent's unit", async () => {
+  const unit = machineFiles(await build("machines", withKey), "slave-000").get(
+    "/etc/systemd/system/mesos-agent.service",
+  );
+  expect(unit?.split("\n")).toEqual(expect.arrayContaining(["OOMPolicy=continue", "TasksMax=infinity"]));
 });

@@ -1,4 +1,5 @@
 import { poll, retry } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { parseBricksWithoutPort, parseHeal, type VolumeInfo } from "../../../operations/gluster/parse";
 import type { GlusterServer } from "../../../operations/gluster/server";
 import type { Progress } from "../../../operations/progress";
@@ -56,7 +57,7 @@ setfattr -x trusted.drover-replaced-brick "$mount"`,
     );
   // After glusterd has restarted, a new mount finds the bricks only once they have registered their ports again.
   await retry(markStale, {
-    timeoutMs: 60_000,
+    timeoutMs: machineTimeout(60_000),
     intervalMs: 1000,
     retryIf: ({ message }) => /not connected/.test(message),
   });
