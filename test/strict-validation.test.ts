@@ -38,12 +38,12 @@ async function preview(definition: Definition, more: object = {}, olds = {}): Pr
   return (failures ?? []).map(({ reason }) => reason).join("\n");
 }
 
-function beforeUp(definition: Definition, machines = core, config: object = {}): Promise<string> {
+function beforeUp(definition: Definition, machines = core, config: object = {}, secrets = {}): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "drover-strict-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "app.json");
   writeFileSync(file, JSON.stringify(definition));
-  const one = { definition: relative(".", file), variables: {}, secrets: {}, timeoutSeconds: 60, rollBack: false };
+  const one = { definition: relative(".", file), variables: {}, secrets, timeoutSeconds: 60, rollBack: false };
   const environment = { ...environmentOf("ci", { "drover:cloud": "docker", ...config }), apps: { one } };
   return checkDefinitionsInCluster(environment, machines).then(
     () => "",
@@ -105,6 +105,12 @@ it("names the member of a group, and the key in drover:apps", async () => {
   const group = { id: "/shop", apps: [{ id: "/shop/web", cmd: "serve" }, sharedVolume] };
   expect(await preview(group)).toMatch(/^\/instances: \/shop\/db: must be 0 or 1/);
   expect(await beforeUp(group)).toMatch(/^drover:apps.one.definition: .*\/shop\/db: must be 0 or 1/);
+});
+
+it("accepts a variable whose reference to a secret is replaced by a declared value", async () => {
+  const app = { id: "/web", cmd: "serve", env: { TOKEN: { secret: "token" } } };
+  const secrets = { TOKEN: "value" };
+  expect([await preview(app, { secrets }), await beforeUp(app, core, {}, secrets)]).toEqual(["", ""]);
 });
 
 it("does not apply to upstream's image", async () => {

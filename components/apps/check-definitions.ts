@@ -1,6 +1,7 @@
 import { plainMessage } from "@drover/lib/definitions/explain";
 import { empty, type Put, putApp, putGroup } from "@drover/lib/marathon/dry-run";
 import type { SshTarget } from "@drover/lib/ssh/connection";
+import { withVariables } from "../../operations/workloads/definition";
 import { chronosJob } from "../../plugins/drover/resources/chronos-job";
 import { marathonApp, marathonGroup, strictFailures } from "../../plugins/drover/resources/marathon-workload";
 import type { Failure, ResourceHandler } from "../../plugins/drover/server/resource";
@@ -35,7 +36,7 @@ export async function checkDefinitionsInCluster(environment: Environment, core: 
   if (environment.images.marathon) return;
   const { apps, groups } = declaredApps(environment);
   const problems = (put: Put) => async (entry: Declared<object>) =>
-    linesOf(entry, await strictFailures(put(empty, entry.definition), core));
+    linesOf(entry, await strictFailures(put(empty, withVariables(entry.definition, entry.settings.secrets)), core));
   const lines = (await Promise.all([...apps.map(problems(putApp)), ...groups.map(problems(putGroup))])).flat();
   if (lines.length > 0) throw new Error(lines.join("\n"));
 }

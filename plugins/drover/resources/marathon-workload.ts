@@ -196,10 +196,11 @@ function workload(kind: Kind): Handler {
   };
   return {
     check: (_olds, news) => (isUnknown(news.definition) ? [] : failures(kind, news)),
-    async checkInCluster(olds, { definition, core, secretsKey }) {
+    async checkInCluster(olds, news) {
+      const { definition, core, secretsKey } = news;
       // Only upstream's image has no key.
       if (isUnknown(definition) || secretsKey === undefined) return [];
-      return strictFailures(kind.put(empty, definition), hasUnknown(core) ? (olds.core ?? []) : core);
+      return strictFailures(kind.put(empty, withSecrets(news)), hasUnknown(core) ? (olds.core ?? []) : core);
     },
     changed: (olds, news) =>
       isUnknown(news.definition) ||
