@@ -91,8 +91,8 @@ async function tryReadFacts(stack: string, values: Outputs): Promise<VolumeFacts
     if (inventory.volumes.length === 0) return undefined;
     const [agents, apps] = await Promise.all([mesos.agentEntries(), marathon.apps().catch(() => [])]);
     return { inventory, agents, apps };
-  }).catch(() => {
-    say(`${stack}: Mesos does not respond, so persistent volumes are checked during the update instead`);
+  }).catch(({ message }: Error) => {
+    say(`${stack}: Mesos does not respond, so persistent volumes are checked during the update instead: ${message}`);
     return undefined;
   });
 }
