@@ -74,7 +74,9 @@ it("a command task cannot exceed its memory", async () => {
 });
 
 it("AppArmor has denied nothing", async () => {
-  expect(await guest.run("journalctl --quiet _TRANSPORT=kernel _TRANSPORT=audit")).not.toContain('apparmor="DENIED"');
+  const log = await guest.run("journalctl --quiet _TRANSPORT=kernel _TRANSPORT=audit");
+  expect(log).toContain('apparmor="STATUS"');
+  expect(log).not.toContain('apparmor="DENIED"');
 });
 
 it("`npm run down` removes the cluster", async () => {
