@@ -1,13 +1,14 @@
 import { portAddress } from "@drover/lib/marathon/app-address";
 import { type Routable, readRoutes, type WorkloadRoutes } from "@drover/lib/marathon/routes";
 import { poll } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { NO_SUCH_HOST } from "../../templates/haproxy/base";
 import type { ClusterApi } from "../cluster/api";
 
 type RoutedCluster = Pick<ClusterApi, "endpoints" | "getPublic" | "marathon">;
 
 /** Longer than the 30 s after which a route controller notices a change whose event it missed. */
-const routing = { timeoutMs: 40_000, intervalMs: 250 };
+const routing = () => ({ timeoutMs: machineTimeout(40_000), intervalMs: 250 });
 
 /** How long a task without a health check gets to open its port. */
 const listening = { timeoutMs: 5_000, intervalMs: 500 };
@@ -72,7 +73,7 @@ async function awaitRoutes(cluster: RoutedCluster, workload: Routable, isStopped
     const routes = await read();
     const lacksTask = routes.tasks === 0 && routes.address !== undefined && routes.errors.length === 0 && !isStopped;
     return !routes.pending && !lacksTask && routes;
-  }, routing);
+  }, routing());
   return settled ?? read();
 }
 
@@ -102,7 +103,7 @@ async function probe(
     await poll(responds, listening);
     // The request may have gone to another ingress proxy than the one that reported the route.
     if (last === "is not routed" && isReported)
-      await poll(async () => (await responds()) || last !== "is not routed", routing);
+      await poll(async () => (await responds()) || last !== "is not routed", routing());
     return last;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { execOn, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { copyImages } from "../../operations/ssh/copy-images";
 import { cloudFacts } from "../../stacks/clouds";
 import { hasCluster, runningOutputs } from "../cluster/outputs";
@@ -28,7 +29,11 @@ async function slavesOnDocker(stack: string): Promise<SshTarget[]> {
 /** @returns undefined if the slave does not respond */
 async function hasImage(slave: SshTarget, { tag = "" }: ImageSpec): Promise<boolean | undefined> {
   try {
-    return (await execOn(slave, shellCommand(["docker", "image", "ls", "-q", tag]), commandTimeoutMs)).trim() !== "";
+    return (
+      (
+        await execOn(slave, shellCommand(["docker", "image", "ls", "-q", tag]), machineTimeout(commandTimeoutMs))
+      ).trim() !== ""
+    );
   } catch (error) {
     process.stderr.write(`warning: cannot check whether ${slave.hostname} has ${tag}: ${(error as Error).message}\n`);
     return undefined;
@@ -48,7 +53,10 @@ export async function provideExamples(stack: string, definitions: unknown): Prom
     const copyTo = (slave: SshTarget) =>
       withSsh(slave, async (connection) => {
         await copyImages(connection, [reference], (text) => say(`${slave.hostname}: ${text}`));
-        await connection.exec(shellCommand(["docker", "tag", reference, example.tag ?? ""]), commandTimeoutMs);
+        await connection.exec(
+          shellCommand(["docker", "tag", reference, example.tag ?? ""]),
+          machineTimeout(commandTimeoutMs),
+        );
       });
     await Promise.all(lacking.map(copyTo));
   }

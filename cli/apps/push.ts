@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { registryPushLogin } from "@drover/lib/access";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { inRegistry } from "../../components/apps/app-folder";
 import { openRegistryProxy } from "../../operations/registry/local-proxy";
 import { pushImage } from "../../operations/registry/push-image";
@@ -42,7 +43,7 @@ async function registryAddress(cluster: RunningCluster): Promise<string> {
       `${cluster.name} has no registry: drover:appRegistry in stacks/Pulumi.${cluster.name}.yaml enables it`,
     );
   }
-  const wait = { timeoutSeconds: registryLimitSeconds };
+  const wait = { timeoutSeconds: machineTimeout(registryLimitSeconds) };
   const address = await awaitAddress(cluster, await awaitApp(cluster, found.id, wait, say), say);
   if (!address)
     throw new Error(`the registry of ${cluster.name} does not respond. For its log, run: drover logs docker`);

@@ -7,11 +7,12 @@ import { type BackupStatus, backupAddress } from "@drover/lib/backup/status";
 import { get } from "@drover/lib/http/tunnel";
 import { execOn, type SshConnection, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 
 /** The status from the first core machine whose backup service answers, and that machine. */
 export async function queryBackupService(
   core: readonly SshTarget[],
-  timeoutMs = 15_000,
+  timeoutMs = machineTimeout(15_000),
 ): Promise<{ status: BackupStatus; machine: SshTarget }> {
   const { host, port } = backupAddress;
   const query = async (machine: SshTarget) => {

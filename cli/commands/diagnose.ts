@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitsWith } from "../command-line";
-import { collectFromCluster, collectFromHost, timeoutMs } from "../diagnose/collect";
+import { collectFromCluster, collectFromHost } from "../diagnose/collect";
 import { Diagnostics } from "../diagnose/diagnostics";
 import { secretsIn, withoutSecrets } from "../diagnose/secrets";
 import { exportState } from "../pulumi/deployment";
@@ -24,8 +24,7 @@ async function diagnose(stack: string): Promise<number> {
   const isRunning = !(outputs instanceof Error);
   // Without the state its secrets cannot be redacted, so nothing is read from the cluster.
   const diagnostics = new Diagnostics(withoutSecrets(isRunning ? secretsIn(await exportState(stack)) : []));
-  if (isRunning) say(`${stack}: querying machines and services (timeout: ${timeoutMs / 1000} s)`);
-  else diagnostics.addMissing("the cluster", outputs);
+  if (!isRunning) diagnostics.addMissing("the cluster", outputs);
   await Promise.all([
     collectFromHost(stack, diagnostics),
     isRunning && collectFromCluster(stack, outputs, diagnostics),

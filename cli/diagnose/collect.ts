@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { version } from "../../package.json";
 import { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
@@ -9,12 +10,13 @@ import { configFile, pulumi, stackEnvironment } from "../pulumi/stack";
 import type { Outputs } from "../pulumi/state";
 import { updateLog } from "../pulumi/update";
 import { statusReport } from "../status/report";
+import { say } from "../terminal/progress";
 import type { Diagnostics } from "./diagnostics";
 import { collectFromMachine } from "./machine";
 import { collectFromServices } from "./services";
 
 /** The timeout of the whole collection. */
-export const timeoutMs = 60_000;
+const collectionTimeoutMs = 60_000;
 
 /** The timeout of one command on the host. */
 const localTimeoutMs = 10_000;
@@ -57,6 +59,8 @@ async function slavesByPriority(cluster: RunningCluster): Promise<Login[]> {
 /** Uses SSH, because the load balancer may be what is broken. */
 export async function collectFromCluster(stack: string, outputs: Outputs, diagnostics: Diagnostics): Promise<void> {
   const cluster = new RunningCluster(stack, outputs);
+  const timeoutMs = machineTimeout(collectionTimeoutMs);
+  say(`${stack}: querying machines and services (timeout: ${timeoutMs / 1000} s)`);
   const deadline = Date.now() + timeoutMs;
   const collectAs = (role: string) => (login: Login) =>
     collectFromMachine(role, sshTarget(stack, outputs, login), diagnostics, deadline);

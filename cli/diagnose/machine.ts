@@ -1,13 +1,13 @@
 import { zooKeeperPort } from "@drover/lib/ports";
 import { type SshConnection, type SshTarget, withSsh } from "@drover/lib/ssh/connection";
 import { shellCommand, shellWord } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { machineLog } from "../logs/machine-log";
 import type { Diagnostics } from "./diagnostics";
 
 /** The number of lines collected from each log. */
 const lines = 2_000;
 
-const connectTimeoutMs = 10_000;
 const commandTimeoutMs = 10_000;
 
 /** A script that prints each command and its output, and continues after a failure. */
@@ -64,14 +64,14 @@ export async function collectFromMachine(
   const collectAll = async (connection: SshConnection) => {
     const collect = async (commands: Readonly<Record<string, string>>) => {
       for (const [file, command] of Object.entries(commands)) {
-        const timeoutMs = Math.max(1, Math.min(commandTimeoutMs, deadline - Date.now()));
+        const timeoutMs = Math.max(1, Math.min(machineTimeout(commandTimeoutMs), deadline - Date.now()));
         await diagnostics.collect(`${hostname}/${file}`, timeoutMs, () => connection.exec(command, timeoutMs));
       }
     };
     await collect(common);
     if (role === "slave") return collect(slaveCommands);
-    const list = await connection.exec("docker ps --all --format '{{.Names}}'", commandTimeoutMs);
+    const list = await connection.exec("docker ps --all --format '{{.Names}}'", machineTimeout(commandTimeoutMs));
     await collect(coreCommands(address, list.split("\n").filter(Boolean)));
   };
-  await withSsh(target, collectAll, connectTimeoutMs).catch((error: Error) => diagnostics.addMissing(hostname, error));
+  await withSsh(target, collectAll).catch((error: Error) => diagnostics.addMissing(hostname, error));
 }

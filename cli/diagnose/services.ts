@@ -1,5 +1,6 @@
 import { get } from "@drover/lib/http/tunnel";
 import { chronosPort, marathonPort, mesosMasterPort } from "@drover/lib/ports";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Environment } from "../../stacks/environment";
 import type { RunningCluster } from "../cluster/cluster";
 import type { Diagnostics } from "./diagnostics";
@@ -30,7 +31,7 @@ export async function collectFromServices(
   const query = async (port: number, path: string) => {
     if (!isInCore(port)) return JSON.stringify(await cluster.request("chronos", path));
     const responses = core.map(async ({ hostname, address }) => {
-      const { status, body } = await get(cluster.link.dial, address, port, path, timeoutMs);
+      const { status, body } = await get(cluster.link.dial, address, port, path, machineTimeout(timeoutMs));
       if (status !== 200) throw new Error(`${hostname} returned ${status}`);
       return body;
     });
@@ -40,7 +41,7 @@ export async function collectFromServices(
   };
   await Promise.all(
     Object.entries(endpoints).map(([file, [port, path]]) =>
-      diagnostics.collect(file, timeoutMs, async () => withoutPrivateFields(await query(port, path))),
+      diagnostics.collect(file, machineTimeout(timeoutMs), async () => withoutPrivateFields(await query(port, path))),
     ),
   );
 }

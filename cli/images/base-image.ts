@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { bootstrapDebian } from "../../offline/debian";
 import { imagePlatform } from "../../operations/docker/host-engine";
 import { exec, tryExec } from "../host/exec";
@@ -45,7 +46,7 @@ RUN : ${new Date().toISOString()} && apt-get update -qq --error-on=any \\
 `;
   await withBuildContext(async (context) => {
     await writeFile(join(context, "Dockerfile"), dockerfile);
-    await buildFolder(context, image, { timeoutMs: 10 * 60_000 });
+    await buildFolder(context, image, { timeoutMs: machineTimeout(10 * 60_000) });
   });
 }
 

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { appendFile, chmod, cp, link, lstat, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join, relative } from "node:path";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { compile } from "../compile/compile";
 import { ExecError, tryExec } from "../host/exec";
 import { exclusively } from "../host/mutex";
@@ -75,7 +76,7 @@ function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise
       await stage(spec, context, note);
       await appendFile(join(context, "Dockerfile"), `\nLABEL ${patchLevelLabel}=${patchLevel()}\n`);
       if (!spec.keepsModes) await resetModes(context);
-      const build = () => buildFolder(context, reference, { timeoutMs: 14 * 60_000 });
+      const build = () => buildFolder(context, reference, { timeoutMs: machineTimeout(14 * 60_000) });
       // Parallel builds on one base image race in Docker 29.0 to 29.3, and package mirrors fail now and then.
       await build().catch((error: unknown) => {
         if (!(error instanceof ExecError) || error.code === undefined) throw error;

@@ -2,6 +2,7 @@ import type { LogOptions } from "@drover/lib/mesos/logs/entry";
 import { NamedLines } from "@drover/lib/named-lines";
 import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Environment } from "../../stacks/environment";
 import { serviceNames } from "../../stacks/settings/services";
 
@@ -65,7 +66,7 @@ export async function printFromMachines(
     machines.map(async (machine) => {
       try {
         const lines = new NamedLines(machine.hostname, print);
-        await execOn(machine, command, follow ? followTimeoutMs : readTimeoutMs, undefined, lines);
+        await execOn(machine, command, follow ? followTimeoutMs : machineTimeout(readTimeoutMs), undefined, lines);
         return true;
       } catch (error) {
         warn((error as Error).message);

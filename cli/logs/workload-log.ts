@@ -11,6 +11,7 @@ import {
   type LogResult,
   logQuery,
 } from "@drover/lib/mesos/logs/entry";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { ClusterApi } from "../cluster/api";
 import { chronosOf } from "../jobs/jobs";
 
@@ -76,7 +77,9 @@ async function readFromConsole(
 ): Promise<JobLogResult> {
   const lastTimes: Record<string, number> = {};
   for (let query = options; ; ) {
-    const response = await api.open("frontDoor", `${path}?${logQuery(query)}&format=entries`, { timeoutMs });
+    const response = await api.open("frontDoor", `${path}?${logQuery(query)}&format=entries`, {
+      timeoutMs: machineTimeout(timeoutMs),
+    });
     const startedAtMs = Date.parse(response.headers.date ?? "") || Date.now();
     const abort = (): void => void response.destroy();
     options.signal?.addEventListener("abort", abort);

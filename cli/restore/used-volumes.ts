@@ -3,6 +3,7 @@ import type { SavedBlockVolume } from "@drover/lib/backup/contents";
 import { type MachineAccess, runScript } from "@drover/lib/backup/machine-access";
 import { poll } from "@drover/lib/poll";
 import { shellWord } from "@drover/lib/ssh/shell";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { ReportedVolume } from "@drover/lib/volume-report";
 import { type Inventory, readInventory, slaveFor } from "@drover/lib/volumes/block-inventory";
 
@@ -42,7 +43,7 @@ export async function usedBlockVolumes(access: MachineAccess, names: readonly st
 }
 
 /** How long a container that was told to stop may keep its volume. */
-const release = { timeoutMs: 60_000, intervalMs: 2_000 };
+const release = () => ({ timeoutMs: machineTimeout(60_000), intervalMs: 2_000 });
 
 /** Why a saved volume cannot be written now; undefined if it can. */
 export async function blockVolumeProblem(access: MachineAccess, saved: SavedBlockVolume): Promise<string | undefined> {
@@ -53,7 +54,7 @@ export async function blockVolumeProblem(access: MachineAccess, saved: SavedBloc
     assertFits(saved, existing);
     const slave = access.slave(slaveFor(inventory, existing));
     const script = `docker ps -q --filter volume=${shellWord(saved.name)}`;
-    const isFree = await poll(async () => (await runScript(slave, script, probeTimeoutMs)).trim() === "", release);
+    const isFree = await poll(async () => (await runScript(slave, script, probeTimeoutMs)).trim() === "", release());
     return isFree ? undefined : `a container on ${slave.hostname} is using it`;
   } catch (error) {
     return (error as Error).message;

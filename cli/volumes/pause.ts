@@ -1,6 +1,7 @@
 import { isTransient } from "@drover/lib/marathon/error";
 import type { App } from "@drover/lib/marathon/types";
 import { poll, retry } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Definition } from "../../operations/workloads/definition";
 import { Deployer } from "../../operations/workloads/deployer";
 import type { JobDefinition } from "../../operations/workloads/job-definition";
@@ -157,7 +158,10 @@ async function pause(cluster: VolumeCluster, deployer: Deployer, volume: string,
   }
   await deployer.awaitStop(apps);
   const holder = async () => (await storage.inventory()).volumes.find(({ name }) => name === volume)?.holder?.slave;
-  if (await poll(async () => (await holder()) === undefined, { timeoutMs: releaseTimeoutMs, intervalMs })) return;
+  if (
+    await poll(async () => (await holder()) === undefined, { timeoutMs: machineTimeout(releaseTimeoutMs), intervalMs })
+  )
+    return;
   throw new Error(
     `${volume} is still in use on ${await holder()}, by a container that belongs to no app or job. Nothing was changed. Stop that container first.`,
   );

@@ -5,12 +5,13 @@ import { type ChronosPlacement, withChronos } from "../remote/chronos";
 import { withMarathon } from "../remote/marathon";
 import { secretsKeyFile } from "../sealed-secret";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { responseFrom } from "../waits";
 import { type Definitions, definitionsSchema } from "./contents";
 import { type MachineAccess, onAnyCore, runScript } from "./machine-access";
 
 /** Outlasts the election that follows the loss of a core machine. */
-export const election = { timeoutMs: 60_000, intervalMs: 1_000 };
+export const election = () => ({ timeoutMs: machineTimeout(60_000), intervalMs: 1_000 });
 
 /** Prints nothing when neither container has a key, as with upstream's images. Any other problem fails. */
 export const readKeyScript = `found=no
@@ -44,7 +45,7 @@ export async function readSecretsKey(core: readonly SshTarget[]): Promise<string
 async function readRootGroup(core: readonly SshTarget[]): Promise<unknown> {
   const query = { embed: ["group.groups", "group.apps", "group.pods"] };
   return withMarathon(core, ({ marathon }) =>
-    retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election, retryIf: isTransient }),
+    retry(() => marathon.call("GET", "/v2/groups", { query }), { ...election(), retryIf: isTransient }),
   ).catch(cannotRead("the apps from Marathon"));
 }
 
@@ -54,7 +55,7 @@ async function readJobs(core: readonly SshTarget[], placement: ChronosPlacement)
     if (status !== 200) throw new Error(`it returned HTTP ${status}: ${body.trim()}`);
     return JSON.parse(body) as unknown;
   };
-  return retry(read, election).catch(cannotRead("the jobs from Chronos"));
+  return retry(read, election()).catch(cannotRead("the jobs from Chronos"));
 }
 
 /** The definitions of all apps, pods, groups and jobs, with the key to their secrets. */
@@ -77,7 +78,7 @@ export async function readClusterId(core: readonly SshTarget[]): Promise<string>
       const info = await marathon.info();
       if (!info.frameworkId) throw new Error("Marathon has not registered with Mesos");
       return info.frameworkId;
-    }, election),
+    }, election()),
   );
   const frameworkId = await responseFrom("Marathon", registered).catch(cannotRead("the apps from Marathon"));
   return createHash("sha256").update(frameworkId).digest("hex").slice(0, 8);

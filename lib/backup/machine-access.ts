@@ -3,6 +3,7 @@ import { finished } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { SshConnection, type SshTarget } from "../ssh/connection";
 import { sudoScript } from "../ssh/shell";
+import { machineTimeout } from "../ssh/timeouts";
 
 /** A slave as Mesos lists it. Members of scale sets are known in no other way. */
 export interface ListedSlave {
@@ -35,7 +36,10 @@ export async function execScript(connection: SshConnection, script: string, time
   }
 }
 
-/** Runs a script as root. A failure of `input` fails the call, even if the script accepts the truncated data. */
+/**
+ * Runs a script as root. A failure of `input` fails the call, even if the script accepts the truncated data.
+ * @param timeoutMs grows with `drover:readyTimeoutSeconds`
+ */
 export async function runScript(
   machine: SshTarget,
   script: string,
@@ -50,7 +54,7 @@ export async function runScript(
   let connection: SshConnection | undefined;
   try {
     connection = await SshConnection.connect(machine);
-    return await Promise.race([inputFailure, execScript(connection, script, timeoutMs, { input })]);
+    return await Promise.race([inputFailure, execScript(connection, script, machineTimeout(timeoutMs), { input })]);
   } finally {
     input?.destroy();
     connection?.close();

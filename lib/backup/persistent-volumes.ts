@@ -30,7 +30,7 @@ export function readPersistentVolumes(core: readonly SshTarget[]): Promise<Volum
       const inventory = await readVolumeInventory(new MesosOperator(link.dial, core), marathon);
       if (inventory.marathonError) throw inventory.marathonError;
       return inventory;
-    }, election),
+    }, election()),
   ).catch(({ message }: Error) => {
     throw new Error(`cannot list the persistent volumes: ${message}`);
   });

@@ -3,6 +3,7 @@ import { MesosOperator } from "../mesos/operator";
 import { ClusterLink } from "../remote/link";
 import { sharedVolume } from "../shared-volume";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { type MachineAccess, onAnyCore, runScript, streamScript } from "./machine-access";
 import type { VolumeSource } from "./save-volume";
 import { needsTar } from "./slave-restic";
@@ -67,7 +68,7 @@ export async function sharedFolder(access: MachineAccess): Promise<VolumeFolder 
     machine,
     open: `source=/run/$name
 mkdir -m 700 "$source"
-timeout ${mountTimeoutMs / 1000} glusterfs ${servers} --volfile-id=/${sharedVolume.name} --fuse-mountopts=nodev,nosuid --log-file=/dev/null "$source" 3<&- &&
+timeout ${machineTimeout(mountTimeoutMs / 1000)} glusterfs ${servers} --volfile-id=/${sharedVolume.name} --fuse-mountopts=nodev,nosuid --log-file=/dev/null "$source" 3<&- &&
   grep -q " $source fuse.glusterfs " /proc/mounts || ${needsTar(`${machine.hostname} cannot mount it`)}`,
     close: `umount -l "/run/$name" 2>/dev/null; rmdir "/run/$name"`,
   };

@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { SshTarget } from "../ssh/connection";
 import { shellCommand } from "../ssh/shell";
+import { machineTimeout } from "../ssh/timeouts";
 import { type SavedState, savedStateSchema } from "./contents";
 import { runScript, streamScript } from "./machine-access";
 import { backupContainer, stateCopyFolder } from "./service";
@@ -29,7 +30,7 @@ export async function writeStateCopy(core: readonly SshTarget[], state: SavedSta
 
 /** The newest copy on any core machine: one that was down during an update has an older copy. */
 export async function readStateCopy(core: readonly SshTarget[]): Promise<SavedState | undefined> {
-  const script = `timeout ${timeoutMs / 1000} ${inContainer(`[ ! -e ${file} ] || cat ${file}`)}`;
+  const script = `timeout ${machineTimeout(timeoutMs / 1000)} ${inContainer(`[ ! -e ${file} ] || cat ${file}`)}`;
   const results = await Promise.allSettled(
     core.map(async (machine) => {
       const json = await text(streamScript(machine, script));

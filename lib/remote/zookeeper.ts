@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import type { Credentials } from "../credentials";
 import { zooKeeperPort } from "../ports";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import { responseFrom } from "../waits";
 import { ZookeeperClient } from "../zookeeper/client";
 import { ClusterLink } from "./link";
@@ -37,7 +38,11 @@ export async function withZooKeeper<T>(
   try {
     const servers = tunnels.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
     const credentials = given ?? (await link.keyring())?.core;
-    const client = await responseFrom("ZooKeeper", ZookeeperClient.connect({ servers, credentials }));
+    const operationTimeoutMs = machineTimeout(10_000);
+    const client = await responseFrom(
+      "ZooKeeper",
+      ZookeeperClient.connect({ servers, credentials, operationTimeoutMs }),
+    );
     try {
       return await work(client);
     } finally {

@@ -6,6 +6,7 @@ import { MesosOperator } from "../mesos/operator";
 import { volumesPort } from "../ports";
 import { ClusterLink } from "../remote/link";
 import type { SshTarget } from "../ssh/connection";
+import { machineTimeout } from "../ssh/timeouts";
 import type { ReportedSnapshot, ReportedVolume, VolumeReport } from "../volume-report";
 
 const reportTimeoutMs = 60_000;
@@ -45,7 +46,7 @@ async function readReport(link: ClusterLink, { address, hostname }: ListedSlave)
   const dial: Dial = Object.assign((host: string, port: number) => link.dial(host, port), {
     credentialsFor: async () => (await link.keyring())?.visitor,
   });
-  const { status, body } = await get(dial, address, volumesPort, "/volumes?fresh", reportTimeoutMs);
+  const { status, body } = await get(dial, address, volumesPort, "/volumes?fresh", machineTimeout(reportTimeoutMs));
   if (status !== 200) throw new Error(`the volume driver on ${hostname} returned HTTP ${status}: ${body.trim()}`);
   return JSON.parse(body) as VolumeReport;
 }

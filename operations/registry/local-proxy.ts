@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { PublicEndpoint } from "../ready/checks";
 
 /** Docker retries a request that times out. */
@@ -23,14 +24,21 @@ export async function openRegistryProxy(
   { caCertificate, address }: Pick<PublicEndpoint, "address" | "caCertificate">,
 ): Promise<RegistryProxy> {
   const { host } = new URL(url);
-  const connection = { ca: caCertificate, servername: "", lookup: fixedLookup(address), timeout: idleTimeoutMs };
+  const connection = {
+    ca: caCertificate,
+    servername: "",
+    lookup: fixedLookup(address),
+    timeout: machineTimeout(idleTimeoutMs),
+  };
   const server = createServer((incoming, reply) => {
     const { method, url: path, headers } = incoming;
     const upstream = request(url, { ...connection, method, path, headers: { ...headers, host } }, (response) => {
       reply.writeHead(response.statusCode ?? 502, response.headers);
       response.on("error", () => reply.destroy()).pipe(reply);
     });
-    upstream.on("timeout", () => upstream.destroy(new Error(`no response for ${idleTimeoutMs / 1000} s`)));
+    upstream.on("timeout", () =>
+      upstream.destroy(new Error(`no response for ${machineTimeout(idleTimeoutMs) / 1000} s`)),
+    );
     upstream.on("error", (error) => {
       if (reply.headersSent) reply.destroy();
       else reply.writeHead(502).end(`${host}: ${error.message}\n`);

@@ -9,6 +9,7 @@ import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { repository, tagOf } from "../docker/image-name";
 import { saveImages } from "../ssh/copy-images";
 import { type Blob, chunksOf } from "../ssh/saved-images";
@@ -112,9 +113,17 @@ async function send(
   body?: { mediaType: string; size: number; data: Readable },
 ): Promise<IncomingMessage> {
   const headers = body && { "content-type": body.mediaType, "content-length": body.size };
-  const options = { method, headers, auth: `${username}:${password}`, timeout: idleTimeoutMs, agent: false };
+  const options = {
+    method,
+    headers,
+    auth: `${username}:${password}`,
+    timeout: machineTimeout(idleTimeoutMs),
+    agent: false,
+  };
   const sent = request(`http://${registry}${path}`, options);
-  sent.on("timeout", () => sent.destroy(new Error(`the registry did not respond for ${idleTimeoutMs / 1000} s`)));
+  sent.on("timeout", () =>
+    sent.destroy(new Error(`the registry did not respond for ${machineTimeout(idleTimeoutMs) / 1000} s`)),
+  );
   // A failure destroys the request, which reports it below.
   pipeline(body?.data ?? [], sent).catch(() => {});
   const [response] = (await once(sent, "response")) as [IncomingMessage];

@@ -90,7 +90,10 @@ async function idsOnHost(names: readonly string[]): Promise<string[]> {
 
 /** Reads images from the host's engine. */
 export async function saveImages(names: readonly string[]): Promise<SavedImage[]> {
-  const child = spawn("docker", ["save", ...names], { stdio: ["ignore", "pipe", "pipe"], timeout: copyTimeoutMs });
+  const child = spawn("docker", ["save", ...names], {
+    stdio: ["ignore", "pipe", "pipe"],
+    timeout: machineTimeout(copyTimeoutMs),
+  });
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => {
     stderr += chunk;
@@ -99,7 +102,9 @@ export async function saveImages(names: readonly string[]): Promise<SavedImage[]
     child.on("error", reject);
     child.on("close", (code) => {
       if (code === 0) return resolve();
-      const cause = child.killed ? `timed out after ${copyTimeoutMs / 1000} s` : stderr.trim() || "it was interrupted";
+      const cause = child.killed
+        ? `timed out after ${machineTimeout(copyTimeoutMs) / 1000} s`
+        : stderr.trim() || "it was interrupted";
       reject(new Error(`docker save failed: ${cause}`));
     });
   });

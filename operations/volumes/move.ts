@@ -50,7 +50,7 @@ export function noRoom(reasons: readonly RejectReason[]): string {
 
 /** Retries a request during an election. Every request of a move may be repeated. */
 export function persistently<T>(request: () => Promise<T>): Promise<T> {
-  return retry(request, { timeoutMs: marathonTimeoutMs, intervalMs: 2 * pollMs, retryIf: isTransient });
+  return retry(request, { timeoutMs: machineTimeout(marathonTimeoutMs), intervalMs: 2 * pollMs, retryIf: isTransient });
 }
 
 const listVolumes = async (marathon: MarathonClient) => (await persistently(() => marathon.persistentVolumes())) ?? [];

@@ -4,7 +4,13 @@ import { type ConfigPart, unitPath } from "./config";
 /** The start timeouts that the units have without this part. 90 s is systemd's default. */
 const defaultSeconds = {
   core: { "glusterd.service": 90 },
-  slave: { "drover-shared-volume.service": 90, "volumes.service": 600, "mesos-agent.service": 600 },
+  slave: {
+    "drover-shared-volume.service": 90,
+    "volumes.service": 600,
+    "edge.service": 600,
+    "haproxy.service": 600,
+    "mesos-agent.service": 600,
+  },
 };
 
 /** Lets units start more slowly when `drover:readyTimeoutSeconds` is raised. Drop-ins do that without a restart. */

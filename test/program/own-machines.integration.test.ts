@@ -76,6 +76,18 @@ it.each([
   expect(found.map((match) => Number(match?.[1]))).toEqual(expected);
 });
 
+it("systemd lets a slave's containers start for longer than their own waits take", async () => {
+  const files = machineFiles(
+    await build("machines", { ...withKey, "drover:readyTimeoutSeconds": "3000" }),
+    "slave-000",
+  );
+  for (const name of ["volumes", "edge", "haproxy"]) {
+    expect(files.get(`/etc/systemd/system/${name}.service.d/50-drover-timeout.conf`), name).toBe(
+      "[Service]\nTimeoutStartSec=6000\n",
+    );
+  }
+});
+
 it("a task's death or a flood of processes does not stop the agent's unit", async () => {
   const unit = machineFiles(await build("machines", withKey), "slave-000").get(
     "/etc/systemd/system/mesos-agent.service",

@@ -2,6 +2,7 @@ import { registryPushLogin } from "@drover/lib/access";
 import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { exchange } from "@drover/lib/marathon/connection";
 import { poll } from "@drover/lib/poll";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import type { Progress } from "../../../operations/progress";
 import type { PublicEndpoint } from "../../../operations/ready/checks";
 import { openRegistryProxy } from "../../../operations/registry/local-proxy";
@@ -25,10 +26,10 @@ async function waitForRegistry(url: URL, { address, caCertificate }: PublicEndpo
   const connection = { urls: [], ca: caCertificate, lookup: fixedLookup(address) };
   let status: number | undefined;
   const asksForPassword = async () => {
-    ({ status } = await exchange(url, connection, { method: "GET", timeoutMs: routeTimeoutMs }));
+    ({ status } = await exchange(url, connection, { method: "GET", timeoutMs: machineTimeout(routeTimeoutMs) }));
     return status === 401;
   };
-  if (!(await poll(asksForPassword, { timeoutMs: routeTimeoutMs, intervalMs: pollMs }))) {
+  if (!(await poll(asksForPassword, { timeoutMs: machineTimeout(routeTimeoutMs), intervalMs: pollMs }))) {
     throw new Error(`the registry is not responding at ${url.host}: status ${status}`);
   }
 }
