@@ -9,6 +9,8 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from "vite
 import { fetchAgentResources } from "../../services/marathon/leader/agent-resources";
 import { Commands } from "../../services/mesos/test/commands";
 import { environmentOf } from "../../stacks/environment";
+import { terminationNotice } from "../../templates/azure/termination-notice";
+import { environmentFrom, shipped } from "../../test/engine/support/environment";
 import { Logins, loginsFolder, type Role } from "./logins";
 import { slaveAuth, slaveFiles } from "./machines";
 import { masterAcls, masterAuthEnv, masterCredentials, mesosCredential } from "./mesos-acls";
@@ -107,6 +109,27 @@ it("Marathon can list the agents' reservations, and other frameworks cannot", as
   expect((await master.post("/api/v1", call, as("core"))).status).toBe(202);
   await waitFor("the reservation", async () => (await reservedRoles("marathon")).includes("shop"));
   expect(await reservedRoles("guest")).toEqual([]);
+});
+
+it("a slave may make the calls for Azure's maintenance only on Azure", async () => {
+  const program = terminationNotice([]).files?.[0]?.content ?? "";
+  const calls = [...program.matchAll(/mesos\("(\w+)"/g)].map(([, type = ""]) => type);
+  expect(calls).toContain("REACTIVATE_AGENT");
+  const files = {
+    acls: JSON.stringify(masterAcls(environmentFrom("azure", shipped("azure")), logins)),
+    credentials: JSON.stringify(masterCredentials(environment, logins)),
+  };
+  const settings = { MESOS_REGISTRY: "in_memory", ...placed(masterAuthEnv, files) };
+  const onAzure = await MesosMaster.start(await mesosPrograms(), settings);
+  onTestFinished(async () => void (await onAzure.end("SIGKILL")));
+  await waitFor("the election", async () => (await onAzure.post("/api/v1", { type: "GET_AGENTS" }, as("core"))).ok);
+
+  for (const type of calls) {
+    // The master authorizes a call before it looks for the agent.
+    const call = { type, [type.toLowerCase()]: { agent_id: { value: "unknown" } } };
+    expect([400, 404], type).toContain((await onAzure.post("/api/v1", call, as("slave"))).status);
+    expect((await master.post("/api/v1", call, as("slave"))).status, type).toBe(403);
+  }
 });
 
 it("an agent without credentials cannot register", async () => {

@@ -20,9 +20,14 @@ const undo: Actions = {
   unreserve_resources: "reserver_principals",
   destroy_volumes: "creator_principals",
 };
-const leave: Actions = { deactivate_agents: "agents", drain_agents: "agents", mark_agents_gone: "agents" };
-const operate: Actions = {
+/** A slave that drains itself for maintenance must also return by itself. */
+const drain: Actions = {
+  deactivate_agents: "agents",
+  drain_agents: "agents",
+  mark_agents_gone: "agents",
   reactivate_agents: "agents",
+};
+const operate: Actions = {
   get_endpoints: "paths",
   view_flags: "flags",
   access_mesos_logs: "logs",
@@ -49,9 +54,9 @@ export function masterAcls(environment: Environment, logins: Logins): object {
     }
   };
   const names = (role: Role) => logins.accepted(role).map(({ user }) => user);
-  allow(names("core"), { ...view, ...run, ...useRoles, ...undo, ...leave, ...operate });
+  allow(names("core"), { ...view, ...run, ...useRoles, ...undo, ...drain, ...operate });
   allow(names("reader"), view);
-  allow(names("slave"), { register_agents: "agents", ...(cloudFacts(environment).slavesDrainThemselves && leave) });
+  allow(names("slave"), { register_agents: "agents", ...(cloudFacts(environment).slavesDrainThemselves && drain) });
   for (const name of frameworksOf(environment)) {
     const itself = [principalOf(name)];
     // Marathon and Chronos run tasks as any user and in any role.
