@@ -1,6 +1,7 @@
 import { backupWarnings, summarizeBackups } from "@drover/lib/backup/status";
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
+import type { Environment } from "../../stacks/environment";
 import { queryBackupService } from "../backup/service";
 import { RunningCluster } from "../cluster/cluster";
 import { allSlaves } from "../cluster/slave";
@@ -16,6 +17,7 @@ import { checkLoadBalancer, loadBalancerFindings } from "./load-balancer";
 import { checkPatchStates, patchFindings } from "./patches";
 import { serviceFindings } from "./services";
 import { vitalsFindings } from "./vitals";
+import { driverFindings } from "./volume-drivers";
 
 /** The patch state of the bastion and the slaves. */
 async function checkOtherMachines(cluster: RunningCluster, timeoutMs: number) {
@@ -24,6 +26,14 @@ async function checkOtherMachines(cluster: RunningCluster, timeoutMs: number) {
   const slaves = (await allSlaves(cluster).catch(() => [])).map((slave) => sshTarget(name, outputs, slave));
   const bastion = coreTargets(name, outputs)[0]?.bastion;
   return checkPatchStates(bastion ? [bastion, ...slaves] : slaves, until);
+}
+
+async function checkDrivers(cluster: RunningCluster, environment: Environment, timeoutMs: number): Promise<Finding[]> {
+  // The driver of an earlier release may have no port. Such a cluster lacks this output.
+  const hasPort = cluster.outputs.taskLimits !== undefined && !environment.images.volumes;
+  if (!hasPort || cloudFacts(environment).volumes.backend === "none") return [];
+  const deadline = Date.now() + timeoutMs;
+  return driverFindings(cluster.name, await allSlaves(cluster).catch(() => []), cluster.link.dial, deadline);
 }
 
 /**
@@ -36,7 +46,7 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
   const isReplicated = environment.sharedVolume.enabled && core.length > 1;
-  const [loadBalancer, services, { machines, volume }, backup, others, limits] = await Promise.all([
+  const [loadBalancer, services, { machines, volume }, backup, others, limits, drivers] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
     checkCoreMachines(core, isReplicated, timeoutMs),
@@ -44,7 +54,8 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
     limitsFinding(cluster, environment.taskLimits.processes, timeoutMs),
-  ]);
+    checkDrivers(cluster, environment, timeoutMs),
+  ]).finally(() => cluster.close());
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);
   return [
@@ -58,6 +69,7 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
     ...configurationFindings(stack, behind),
     ...routeFindings(machines.flatMap(({ edge }) => edge?.problems ?? [])),
     ...(volume ? [volumeFinding(volume, (address) => cluster.machineName(address))] : []),
+    ...drivers,
     ...(backup ? [backup] : []),
     ...patchFindings(stack, [...machines, ...others], new Date()),
   ];

@@ -16,7 +16,9 @@ export interface StatusReport extends Pick<Outputs, "endpoints" | "machines" | "
 export function overallState(findings: readonly Finding[]): string {
   const failed = findings.filter(({ ok }) => !ok).length;
   if (failed > 0) return `unhealthy, ${failed} of ${findings.length} checks failed`;
-  const warned = findings.filter(({ what, isWarning }) => isWarning && ["apps", "canaries", "jobs"].includes(what));
+  const warned = findings.filter(
+    ({ what, isWarning }) => isWarning && ["apps", "canaries", "jobs", "block volumes"].includes(what),
+  );
   return warned.length > 0 ? `up, with warnings about ${warned.map(({ what }) => what).join(" and ")}` : "healthy";
 }
 
