@@ -1,6 +1,7 @@
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import { memberInstance } from "@drover/lib/ssh/known-hosts";
-import type { Outputs } from "../pulumi/state";
+import { cloudFacts } from "../../stacks/clouds";
+import type { Environment } from "../../stacks/environment";
 import type { RunningCluster } from "./cluster";
 import { type Login, sshTarget } from "./ssh-targets";
 
@@ -8,6 +9,13 @@ import { type Login, sshTarget } from "./ssh-targets";
 export async function allSlaves(cluster: RunningCluster): Promise<Login[]> {
   const planned = cluster.outputs.machines.filter(({ role }) => role === "slave");
   return planned.length > 0 ? planned : slaveLogins(cluster);
+}
+
+/** Whether a scale set may have a member of this name. Only Mesos knows which members exist. */
+export function isMemberName(environment: Environment, hostname: string): boolean {
+  // The suffix is the instance id in base 36.
+  const pool = /^(.+)-0[0-9a-z]{5}$/i.exec(hostname)?.[1];
+  return cloudFacts(environment).slavesDrainThemselves === true && environment.pools.some(({ name }) => name === pool);
 }
 
 /** Finds a slave by name. @throws Error that lists the slaves */
@@ -38,8 +46,18 @@ export async function slaveLogin(cluster: RunningCluster, address: string): Prom
   return login ?? { hostname: address, address, instance: address };
 }
 
+/** Finds a machine by name, including members of scale sets. @throws Error that lists the machines */
+export async function findLogin(cluster: RunningCluster, hostname: string): Promise<Login> {
+  const others = cluster.outputs.machines.filter(({ role }) => role !== "slave");
+  return findMachine(cluster.name, { machines: [...others, ...(await allSlaves(cluster))] }, hostname);
+}
+
 /** @throws Error that lists the machines */
-export function findMachine(stack: string, { machines }: Outputs, hostname: string): Outputs["machines"][number] {
+export function findMachine<T extends Login>(
+  stack: string,
+  { machines }: { machines: readonly T[] },
+  hostname: string,
+): T {
   const found = machines.find((machine) => machine.hostname === hostname);
   if (found) return found;
   const known = machines.map((machine) => machine.hostname).join(", ");

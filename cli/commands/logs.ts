@@ -6,6 +6,7 @@ import { DateTime } from "luxon";
 import { findWorkload } from "../apps/find";
 import type { ClusterApi } from "../cluster/api";
 import { type RunningCluster, withCluster, withClusterApi } from "../cluster/cluster";
+import { allSlaves, isMemberName } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
 import { savedLogin } from "../login/saved-login";
@@ -109,7 +110,7 @@ async function logs(name: string, { environment, since, job, ...flags }: Flags):
 function isInfrastructure(name: string, stack: string, options: LogOptions): boolean {
   const environment = stackEnvironment(stack);
   const isMachine = [...environment.core, ...environment.slaves].some(({ hostname }) => hostname === name);
-  return isMachine || serviceLog(name, environment, options) !== undefined;
+  return isMachine || isMemberName(environment, name) || serviceLog(name, environment, options) !== undefined;
 }
 
 /** @returns undefined if the name is not a machine's or a service's */
@@ -118,10 +119,13 @@ async function printMachineLog(
   name: string,
   options: LogOptions,
 ): Promise<boolean | undefined> {
-  const service = serviceLog(name, stackEnvironment(cluster.name), options);
-  const machines = cluster.outputs.machines.filter(({ hostname, role }) =>
-    service ? role === service.role : hostname === name,
-  );
+  const environment = stackEnvironment(cluster.name);
+  const service = serviceLog(name, environment, options);
+  const candidates =
+    service?.role === "slave" || isMemberName(environment, name)
+      ? await allSlaves(cluster)
+      : cluster.outputs.machines.filter(({ role }) => !service || role === service.role);
+  const machines = candidates.filter(({ hostname }) => service || hostname === name);
   if (machines.length === 0) return undefined;
   const flag = (["previous", "stream", "container"] as const).find((key) => options[key] !== undefined);
   if (flag) throw new Error(`--${flag} applies only to ${flag === "container" ? "pods" : "apps and jobs"}`);

@@ -1,7 +1,8 @@
 import { shellCommand } from "@drover/lib/ssh/shell";
 import { type Command, InvalidArgumentError } from "commander";
+import { withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
-import { findMachine } from "../cluster/slave";
+import { findLogin } from "../cluster/slave";
 import { sshInTerminal } from "../cluster/ssh-terminal";
 import { environmentOption, examples, exitsWith, parseEnvironment } from "../command-line";
 
@@ -36,7 +37,9 @@ export function addSsh(drover: Command): void {
 async function ssh(hostname: string, command: readonly string[], options: { environment: string }): Promise<number> {
   const stack = options.environment;
   const outputs = await runningOutputs(stack);
-  const machine = findMachine(stack, outputs, hostname);
+  // A machine of the stack must be reachable while the cluster is down.
+  const listed = outputs.machines.find((machine) => machine.hostname === hostname);
+  const machine = listed ?? (await withCluster(stack, (cluster) => findLogin(cluster, hostname)));
   const args = command[0] === "--" ? command.slice(1) : command;
   const line = args.length > 1 ? shellCommand(args) : args[0];
   return sshInTerminal(stack, outputs, machine, { line });
