@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
+import { sendRequest } from "@drover/lib/http/client";
 import { exitWithEngine } from "@drover/lib/pulumi/exit-with-engine";
 import { speedUpStructs } from "@drover/lib/pulumi/fast-structs";
 import { main, type Provider } from "@pulumi/pulumi/provider";
@@ -7,11 +8,11 @@ import { Struct, Value } from "google-protobuf/google/protobuf/struct_pb";
 import { type CheckDataArgs, checkData } from "../../plugins/drover/server/check-data";
 import { plain } from "../../plugins/drover/server/values";
 import { answerOf, computedOutputs, idOf, replacedBy } from "./cloud";
-import { type Fault, Store } from "./store";
+import { type Change, type Fault, Store } from "./store";
 import { changed, withSecretsOnly } from "./values";
 
-/** The launcher sets the package to mock, and the folder of its resources. */
-const { MOCK_PACKAGE = "", MOCK_FOLDER = "" } = process.env;
+/** The launcher sets the package to mock, the folder of its resources, and optionally a URL that gets each change. */
+const { MOCK_PACKAGE = "", MOCK_FOLDER = "", MOCK_HOOK } = process.env;
 const version = "99.0.0";
 const store = new Store(MOCK_FOLDER);
 
@@ -29,10 +30,19 @@ async function meet(name: string, operation: Fault["operation"]): Promise<void> 
   if (fault?.fail) throw new Error(fault.fail);
 }
 
-function keep(id: string, urn: string, given: unknown) {
+/** Lets a test carry a change out, for instance by booting a machine. @returns further outputs */
+async function callHook(change: Change): Promise<object> {
+  if (!MOCK_HOOK) return {};
+  const { status, body } = await sendRequest(MOCK_HOOK, { method: "POST", json: change, timeoutMs: 3_600_000 });
+  if (status !== 200) throw new Error(body);
+  return JSON.parse(body);
+}
+
+async function keep(id: string, urn: string, given: unknown) {
   const { type, name } = subject(urn);
   const inputs = plain(given) as Record<string, unknown>;
-  const outs = { ...computedOutputs(type, inputs, name), ...(withSecretsOnly(given) as object) };
+  const actual = await callHook({ type, name, inputs });
+  const outs = { ...computedOutputs(type, inputs, name), ...actual, ...(withSecretsOnly(given) as object) };
   store.write(id, { type, name, inputs, properties: outs });
   return outs;
 }
@@ -50,7 +60,7 @@ const provider: Provider = {
     const { type, name } = subject(urn);
     await meet(name, "create");
     const id = idOf(type, name, randomBytes(4).toString("hex"));
-    return { id, outs: keep(id, urn, inputs) };
+    return { id, outs: await keep(id, urn, inputs) };
   },
   async read(id) {
     const kept = store.read(id);
@@ -58,10 +68,11 @@ const provider: Provider = {
   },
   async update(id, urn, _olds, news) {
     await meet(subject(urn).name, "update");
-    return { outs: keep(id, urn, news) };
+    return { outs: await keep(id, urn, news) };
   },
   async delete(id, urn) {
     await meet(subject(urn).name, "delete");
+    await callHook(subject(urn));
     store.remove(id);
   },
   async invoke(token, inputs) {

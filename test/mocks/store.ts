@@ -11,6 +11,14 @@ export interface StoredResource {
   properties: Record<string, unknown>;
 }
 
+/** A resource is created, updated or deleted. */
+export interface Change {
+  type: string;
+  name: string;
+  /** Undefined for a deletion. */
+  inputs?: Record<string, unknown>;
+}
+
 /** A fault to inject into an operation on a resource. */
 export interface Fault {
   operation: "create" | "update" | "delete";

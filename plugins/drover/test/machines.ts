@@ -32,6 +32,7 @@ const thirdOctets = {
   housekeeping: 31,
   patch: 41,
   images: 42,
+  builder: 43,
   scaleSet: 32,
   locks: 15,
   guest: 77,
@@ -190,8 +191,12 @@ systemctl list-units --failed --plain --no-legend`,
   }
 
   /** Boots a machine with this user data, and does not configure it. */
-  async start(number: number, userData: string, dockerOptions: readonly string[] = []): Promise<void> {
-    const hostname = `m${number}`;
+  async start(
+    number: number,
+    userData: string,
+    dockerOptions: readonly string[] = [],
+    hostname = `m${number}`,
+  ): Promise<void> {
     const seed = join(this.folder, hostname, "cloud", "seed", "nocloud");
     mkdirSync(seed, { recursive: true });
     writeFileSync(join(seed, "user-data"), userData);

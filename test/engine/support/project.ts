@@ -16,7 +16,7 @@ const packages = ["openstack", "azure-native", "docker", "drover"];
 
 const minuteMs = 60_000;
 
-const mockTarget = {
+export const mockTarget = {
   entry: join(root, "test", "mocks", "main.ts"),
   output: join(stateDir, "mock-provider"),
   base: root,

@@ -74,6 +74,13 @@ export class Checkout {
     }
   }
 
+  /** A copy of this working tree in a new temporary folder, with an empty state. */
+  static async ofWorkingTree(): Promise<Checkout> {
+    const checkout = new Checkout(await mkdtemp(join(tmpdir(), "drover-checkout-")));
+    await checkout.pull();
+    return checkout;
+  }
+
   path(...parts: string[]): string {
     return join(this.folder, ...parts);
   }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { execOn } from "@drover/lib/ssh/connection";
+import { execOn, type SshTarget } from "@drover/lib/ssh/connection";
 import { shellCommand } from "@drover/lib/ssh/shell";
 import { docker } from "@drover/lib/test/image";
 import { readBuildRecord } from "../../../components/build-record";
@@ -22,6 +22,17 @@ export interface QemuOptions {
   disks?: Record<string, string | undefined>;
   /** False if the network has a DHCP server of its own. */
   offersAddress?: boolean;
+  /** Written at every boot, by path. */
+  files?: Record<string, string>;
+  /** How a cloud presents itself to the guest. */
+  cloud?: {
+    /** A folder of the host. */
+    cdrom: string;
+    dhcpOptions: readonly string[];
+    qemuOptions: readonly string[];
+    /** The account that the user data creates. */
+    login: SshTarget;
+  };
 }
 
 export const hardwareAddressOf = (number: number) => `52:54:00:00:00:${String(number).padStart(2, "0")}`;
@@ -40,41 +51,49 @@ export async function relayMirror(machines: Machines): Promise<void> {
 /** A server with a Debian 13 kernel, cgroup v2 and AppArmor. It runs in a container that is removed with the machines. */
 export class Guest {
   private readonly container: string;
-  private readonly login;
   readonly resolver: string;
 
   private constructor(
     private readonly machines: Machines,
     private readonly number: number,
+    private readonly login = machines.target(number, owner),
   ) {
     this.container = machines.name(number + 100);
     this.resolver = resolverOf(machines, number);
-    this.login = machines.target(number, owner);
   }
 
   /** Boots user-mode Linux as machine `number`. It already has Drover's packages and images. */
   static async bootUserMode(machines: Machines, number: number): Promise<Guest> {
     const hypervisor = await buildStage("hypervisor");
     const disk = await rootDisk("server", hypervisor);
-    return new Guest(machines, number).start([
+    const guest = await new Guest(machines, number).start([
       ...["--tmpfs=/memory:exec,size=3g", "--cap-add=SYS_PTRACE"],
       ...[`--volume=${disk}:/disk:ro`, `--volume=${readBuildRecord().store}:/store:ro`],
       ...[hypervisor, "boot-guest", machines.address(number), "2G", machines.publicKey],
     ]);
+    return guest.booted();
   }
 
   /** Boots QEMU as machine `number`, with KVM if the processor offers it. */
   static async bootQemu(machines: Machines, number: number, options: QemuOptions): Promise<Guest> {
-    const { system, cpus = 1, memoryGb = 4, offersAddress = true } = options;
+    return (await Guest.startQemu(machines, number, options)).booted();
+  }
+
+  /** Like {@link bootQemu}, but does not wait for the boot. */
+  static async startQemu(machines: Machines, number: number, options: QemuOptions): Promise<Guest> {
+    const { system, cpus = 1, memoryGb = 4, offersAddress = true, files = {}, cloud } = options;
     const qemu = await buildStage("qemu");
     const root = await rootDisk(system, qemu);
     const disks = Object.entries(options.disks ?? {}).map(([path, volume], n) => ({ path, volume, label: `data${n}` }));
+    const written = Object.entries(files).map(([path, text]) => `f+~ ${path} - - - - ${btoa(text)}\n`);
     const credentials = {
       "fstab.extra": disks.map(({ label, path }) => `LABEL=${label} ${path} ext4 noatime 0 0\n`).join(""),
       "tmpfiles.extra": `f /home/${owner}/.ssh/authorized_keys 0600 ${owner} ${owner} - ${machines.publicKey}
-f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.gateway}:${relayPort}";\n`,
+f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.gateway}:${relayPort}";
+${written.join("")}`,
     };
-    return new Guest(machines, number).start([
+    return new Guest(machines, number, cloud?.login).start([
+      ...(cloud ? [`--volume=${cloud.cdrom}:/cdrom:ro`, `--env=DHCP_OPTIONS=${cloud.dhcpOptions.join(" ")}`] : []),
       ...(hasKvm() ? ["--device=/dev/kvm"] : []),
       `--volume=${root}:/disk:ro`,
       ...disks.map(({ volume, label }) =>
@@ -82,6 +101,7 @@ f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.ga
       ),
       ...[qemu, "boot-qemu", hardwareAddressOf(number), offersAddress ? machines.address(number) : ""],
       ...`${processor()} -smp ${cpus} -m ${memoryGb}G`.split(" "),
+      ...(cloud?.qemuOptions ?? []),
       ...Object.entries(credentials)
         .filter(([, text]) => text !== "")
         .flatMap(([name, text]) => ["-smbios", `type=11,value=io.systemd.credential.binary:${name}=${btoa(text)}`]),
@@ -96,6 +116,10 @@ f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.ga
       ...["seccomp", "apparmor"].map((profile) => `--security-opt=${profile}=unconfined`),
       ...args,
     );
+    return this;
+  }
+
+  private async booted(): Promise<this> {
     await this.waitForSsh();
     await this.run("systemctl is-system-running --wait || true");
     return this;
@@ -112,6 +136,10 @@ f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.ga
     await docker("kill", this.container);
     await docker("start", this.container);
     await this.waitForSsh();
+  }
+
+  async remove(): Promise<void> {
+    await docker("rm", "--force", "--volumes", this.container);
   }
 
   /** Runs a script as root. */

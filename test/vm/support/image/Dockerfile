@@ -1,5 +1,5 @@
 # `hypervisor` and `qemu` run one guest each, so that the host needs nothing but Docker. The other stages are guests' root
-# file systems. None has cloud-init, so nothing asks a metadata service.
+# file systems. Only `azure` has cloud-init, and none knows a real metadata address.
 
 FROM debian:trixie-slim AS hypervisor
 RUN apt-get update \
@@ -10,7 +10,7 @@ COPY boot-guest bridge-guest make-disk /usr/local/bin/
 FROM debian:trixie-slim AS qemu
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      dnsmasq-base e2fsprogs fdisk iproute2 qemu-system-x86 qemu-utils socat \
+      dnsmasq-base e2fsprogs fdisk genisoimage iproute2 qemu-system-x86 qemu-utils socat \
  && apt-get clean && rm -rf /var/lib/apt/lists/*
 COPY boot-qemu bridge-guest make-disk /usr/local/bin/
 
@@ -67,6 +67,30 @@ RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker-cli docker.io fuse3 glusterfs-server iptables \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && systemctl disable docker.service docker.socket containerd.service glusterd.service
+
+# The packages and apt settings that make Debian's image for Azure boot as it does.
+FROM stock AS azure
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      azure-vm-utils cloud-guest-utils cloud-init iptables libnss-myhostname netbase netplan.io unattended-upgrades waagent \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /etc/systemd/network/50-dhcp.network
+RUN mkdir /etc/apt/mirrors && rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* \
+ && for archive in '' -security; do \
+      echo "https://deb.debian.org/debian$archive" >/etc/apt/mirrors/debian$archive.list; \
+      echo "deb mirror+file:///etc/apt/mirrors/debian$archive.list trixie$archive main" >>/etc/apt/sources.list; done \
+ && echo 'apt: { generate_mirrorlists: true }' >/etc/cloud/cloud.cfg.d/01-mirrors.cfg \
+ && echo LANG=C.UTF-8 >/etc/default/locale \
+# These are the addresses of ../azure/addresses.ts.
+ && grep -rlE --include='*.py' '169\.254\.169\.254|168\.63\.129\.16' /usr/lib/python3 >/tmp/moved \
+ && xargs sed -i 's/169\.254\.169\.254/10.79.77.201/g; s/168\.63\.129\.16/10.79.77.200/g' </tmp/moved \
+ && python3 -m compileall -q -f -i /tmp/moved \
+# The guest agent's unit keeps its place in the boot order.
+ && mkdir /etc/systemd/system/walinuxagent.service.d \
+ && printf '[Unit]\nConditionVirtualization=\n[Service]\nExecStart=\nExecStart=/usr/local/sbin/run-extension\n' \
+      >/etc/systemd/system/walinuxagent.service.d/mock.conf \
+# Only a real Azure machine has the disks that this program would ask the metadata service about.
+ && rm -f /usr/sbin/azure-vm-utils-selftest
+COPY run-extension /usr/local/sbin/
 
 # A developer's computer, with Debian sid's Docker and AppArmor. A mirror's copy of sid's index expires within a week.
 FROM stock AS workstation
