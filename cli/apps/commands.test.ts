@@ -26,7 +26,10 @@ vi.mock("../cluster/cluster", () => {
   return { withCluster: open, withClusterApi: open };
 });
 vi.mock("../login/saved-login", () => ({ savedLogin: () => undefined }));
-vi.mock("../pulumi/stack", () => ({ stackEnvironment: () => ({ chronos: {} }) }));
+vi.mock("../pulumi/stack", async () => {
+  const { environmentOf } = await import("../../stacks/environment");
+  return { stackEnvironment: (name: string) => environmentOf(name, { "drover:cloud": "docker" }) };
+});
 // Each poll advances the simulation instead of waiting.
 vi.mock("node:timers/promises", () => ({ setTimeout: () => tick() }));
 

@@ -14,6 +14,11 @@ interface MesosState {
  * may be the only working ones.
  */
 async function minimumSlaveCount({ name, outputs, link }: RunningCluster, slaves: readonly Member[]): Promise<number> {
+  // The cloud would choose the member, so its tasks could not be moved first, and the removal could not be cancelled.
+  if (slaves.length > 0 && !outputs.machines.some(({ role }) => role === "slave")) {
+    say(`${name}: a scale set is only scaled out. To remove slaves, lower drover:slaves and run: drover up ${name}`);
+    return slaves.length;
+  }
   const mesos = new MesosOperator(link.dial, coreTargets(name, outputs));
   const active = await mesos.activeAgents();
   const out = slaves.filter(({ address }) => !active.has(address)).map(({ hostname }) => hostname);

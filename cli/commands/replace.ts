@@ -8,7 +8,7 @@ import { waitUntilStable } from "../../operations/quorum/stability";
 import { eraseMarkerFile } from "../../operations/quorum/stores";
 import { allowsDeleting, type DataName } from "../../stacks/delete-data";
 import { runningOutputs } from "../cluster/outputs";
-import { findMachine } from "../cluster/slave";
+import { findMachine, isMemberName } from "../cluster/slave";
 import { persistentVolumesOn } from "../cluster/slave-volumes";
 import { coreTargets, sshTarget } from "../cluster/ssh-targets";
 import { environmentOption, examples, exitCodes, exitsWith } from "../command-line";
@@ -59,9 +59,14 @@ const losses = {
 async function replace(hostname: string, options: ReplaceOptions): Promise<number> {
   const { environment: stack, yes: skipsPrompt, deleteData = [] } = options;
   const outputs = await runningOutputs(stack);
+  const environment = stackEnvironment(stack);
+  if (isMemberName(environment, hostname)) {
+    throw new Error(
+      `cannot replace ${hostname}: only the cloud can recreate a scale set's member. Run \`drover drain ${hostname} -e ${stack}\`, then reimage it there.`,
+    );
+  }
   const machine = findMachine(stack, outputs, hostname);
   const isCore = machine.role === "core";
-  const environment = stackEnvironment(stack);
   const quorum = (now: Outputs): Quorum => ({ core: coreTargets(stack, now), volume: replicatedVolume(environment) });
   if (isCore) {
     say(`${hostname}: checking that the other core machines are healthy without it`);

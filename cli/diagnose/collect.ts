@@ -66,6 +66,12 @@ export async function collectFromCluster(stack: string, outputs: Outputs, diagno
     collectFromMachine(role, sshTarget(stack, outputs, login), diagnostics, deadline);
   try {
     const slaves = await slavesByPriority(cluster);
+    if (slaves.length < outputs.slaves) {
+      diagnostics.addMissing(
+        "slaves",
+        new Error(`Mesos lists only ${slaves.length} of the scale sets' ${outputs.slaves} members`),
+      );
+    }
     const rest = slaves.splice(maxSlaves).map(({ hostname }) => hostname);
     if (rest.length > 0) diagnostics.addMissing("slaves", new Error(`skipped: ${rest.join(", ")}`));
     await Promise.all([

@@ -13,7 +13,7 @@ import { someOf } from "./edge";
 interface MesosState {
   /** The master's own address. */
   hostname: string;
-  slaves: { hostname: string; active: boolean; deactivated?: boolean }[];
+  slaves: { hostname: string; active: boolean; deactivated?: boolean; attributes?: { machine?: string } }[];
 }
 
 /** The unreachable agents in the master's registry. */
@@ -39,8 +39,14 @@ export function slavesFinding(
   const ok = active.size >= outputs.slaves && inactive.length === 0;
   const count = `${active.size} of ${outputs.slaves} active`;
   if (ok) return { what: "slaves", ok, text: count };
+  // Only Mesos knows the members of scale sets.
+  const members = slaves
+    .filter(({ hostname }) => !active.has(hostname) && !outputs.machines.some(({ role }) => role === "slave"))
+    .map(({ hostname, attributes }) => ({ hostname: attributes?.machine ?? hostname, address: hostname }));
   const names = (isDrained: boolean) =>
-    inactive.filter(({ address }) => deactivated.has(address) === isDrained).map(({ hostname }) => hostname);
+    [...inactive, ...members]
+      .filter(({ address }) => deactivated.has(address) === isDrained)
+      .map(({ hostname }) => hostname);
   const [missing, drained] = [names(false), names(true)];
   const text = [
     count,

@@ -43,6 +43,15 @@ it("distinguishes a drained slave from a missing one", () => {
   expect(text).toBe("1 of 2 active; drained (see `drover undrain`): slave-001");
 });
 
+it("names a drained member of a scale set", () => {
+  const slaves = [
+    { hostname: "10.0.8.4", active: true },
+    { hostname: "10.0.8.5", active: false, deactivated: true, attributes: { machine: "slave-000001" } },
+  ];
+  const { text } = slavesFinding({ hostname: "", slaves }, { ...outputs, machines: [] }, undefined, now);
+  expect(text).toBe("1 of 2 active; drained (see `drover undrain`): slave-000001");
+});
+
 it("names the first few unhealthy apps", () => {
   const broken = Array.from({ length: 9 }, (_, i) => anApp({ id: `/a${i}`, tasksHealthy: 0, tasksUnhealthy: 2 }));
   const { ok, text } = appsFinding([anApp(), ...broken], {}, now);
