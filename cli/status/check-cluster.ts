@@ -5,7 +5,7 @@ import type { Environment } from "../../stacks/environment";
 import { queryBackupService } from "../backup/service";
 import { RunningCluster } from "../cluster/cluster";
 import { allSlaves } from "../cluster/slave";
-import { coreTargets, sshTarget } from "../cluster/ssh-targets";
+import { coreTargets, type Login, sshTarget } from "../cluster/ssh-targets";
 import { stackEnvironment } from "../pulumi/stack";
 import type { Outputs } from "../pulumi/state";
 import type { Finding } from "../terminal/format";
@@ -28,12 +28,11 @@ async function checkOtherMachines(cluster: RunningCluster, timeoutMs: number) {
   return checkPatchStates(bastion ? [bastion, ...slaves] : slaves, until);
 }
 
-async function checkDrivers(cluster: RunningCluster, environment: Environment, timeoutMs: number): Promise<Finding[]> {
+async function slavesWithDrivers(cluster: RunningCluster, environment: Environment): Promise<Login[]> {
   // The driver of an earlier release may have no port. Such a cluster lacks this output.
   const hasPort = cluster.outputs.taskLimits !== undefined && !environment.images.volumes;
   if (!hasPort || cloudFacts(environment).volumes.backend === "none") return [];
-  const deadline = Date.now() + timeoutMs;
-  return driverFindings(cluster.name, await allSlaves(cluster).catch(() => []), cluster.link.dial, deadline);
+  return allSlaves(cluster).catch(() => []);
 }
 
 /**
@@ -46,16 +45,18 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
   const environment = stackEnvironment(stack);
   // Gluster has no heal status for a single replica.
   const isReplicated = environment.sharedVolume.enabled && core.length > 1;
-  const [loadBalancer, services, { machines, volume }, backup, others, limits, drivers] = await Promise.all([
+  const withDrivers = slavesWithDrivers(cluster, environment);
+  const [loadBalancer, services, { machines, volume, inside: drivers }, backup, others, limits] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
-    checkCoreMachines(core, isReplicated, timeoutMs),
+    checkCoreMachines(core, isReplicated, timeoutMs, async (connection) =>
+      driverFindings(stack, await withDrivers, connection, timeoutMs),
+    ),
     environment.backup && backupFinding(core, timeoutMs),
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
     limitsFinding(cluster, environment.taskLimits.processes, timeoutMs),
-    checkDrivers(cluster, environment, timeoutMs),
-  ]).finally(() => cluster.close());
+  ]);
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);
   return [

@@ -85,12 +85,16 @@ async function checkMachine(
   return { hostname, zooKeeper, edge, vitals, patches, configurations, failing };
 }
 
-/** Checks all core machines concurrently, and the shared volume through the first that responds. */
+/**
+ * Checks all core machines concurrently, and the shared volume through the first that responds.
+ * @param checkInside a further check through that machine
+ */
 export async function checkCoreMachines(
   core: readonly SshTarget[],
   isReplicated: boolean,
   timeoutMs: number,
-): Promise<{ machines: CoreMachine[]; volume: BrickHeal[] | Error | undefined }> {
+  checkInside: (connection: SshConnection) => Promise<Finding[]> = async () => [],
+): Promise<{ machines: CoreMachine[]; volume: BrickHeal[] | Error | undefined; inside: Finding[] }> {
   const connections = core.map((target) => SshConnection.connect(target, timeoutMs));
   const summary = `sudo gluster --mode=script volume heal ${sharedVolume.name} info summary`;
   const volume = isReplicated
@@ -99,11 +103,12 @@ export async function checkCoreMachines(
         .then(parseHeal)
         .catch(() => new Error(`gluster did not report its state within ${timeoutMs / 1000} s`))
     : undefined;
+  const inside = Promise.any(connections).then(checkInside, () => []);
   try {
     const checks = core.map(({ hostname }, i) =>
       checkMachine(hostname, connections[i] as Promise<SshConnection>, timeoutMs),
     );
-    return { machines: await Promise.all(checks), volume: await volume };
+    return { machines: await Promise.all(checks), volume: await volume, inside: await inside };
   } finally {
     for (const connecting of connections) {
       connecting.then(

@@ -70,7 +70,7 @@ export function limitedFinding(slaves: readonly SlaveUsage[], maxThreads: number
   return warning(`on, but not for tasks that started earlier: ${names}${risk}. ${advice} with: drover restart <app>`);
 }
 
-/** @param maxThreads `drover:taskLimits.processes` */
+/** Closes the cluster's tunnels afterwards. @param maxThreads `drover:taskLimits.processes` */
 export async function limitsFinding(cluster: RunningCluster, maxThreads: number, timeoutMs: number): Promise<Finding> {
   const isOn = cluster.outputs.taskLimits;
   const unknown = (why: string) =>
@@ -82,5 +82,5 @@ export async function limitsFinding(cluster: RunningCluster, maxThreads: number,
       (error: Error) => unknown(error.message),
     ),
     delay(timeoutMs, unknown("the slaves did not answer in time; try a longer --timeout"), { ref: false }),
-  ]);
+  ]).finally(() => cluster.close());
 }

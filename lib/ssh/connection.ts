@@ -54,9 +54,6 @@ function pinnedFirst({ knownHostsFile, hostKeyAlias }: SshTarget): ServerHostKey
   return [...hostKeyAlgorithms].sort((a, b) => Number(isPinned(b)) - Number(isPinned(a)));
 }
 
-/** The machine responds, but cannot connect to a tunnel's destination. */
-export class TunnelRefused extends Error {}
-
 /** An SSH connection for commands and tunnels. Close it when done. */
 export class SshConnection {
   /** Set once the connection has closed. ssh2's own errors name neither the machine nor the cause. */
@@ -161,7 +158,7 @@ export class SshConnection {
       if (this.lost) return reject(this.lost);
       let hasTimedOut = false;
       this.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
-        if (error) return reject(this.lost ?? new TunnelRefused(`${what} was refused`));
+        if (error) return reject(this.lost ?? new Error(`${what} was refused`, { cause: error }));
         if (hasTimedOut) return void stream.destroy();
         this.tunnels.add(stream);
         // A caller that does not listen for errors still sees the tunnel end.
