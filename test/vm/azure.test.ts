@@ -147,6 +147,12 @@ it("`logs` and `ssh` reach a member, although the stack does not list it", async
   expect(await checkout.run("./drover", ["ssh", "-e", stack, containerName, "hostname"])).toBe(`${containerName}\n`);
 });
 
+it("`replace` and `autoscale` say that they cannot remove a member", async () => {
+  await expect(drover("replace", containerName, "--yes")).rejects.toThrow("only the cloud can recreate");
+  const autoscale = `./drover autoscale -e ${stack} --max 2 --dry-run 2>&1`;
+  expect(await checkout.run("sh", ["-c", autoscale])).toContain("a scale set is only scaled out");
+});
+
 it("a new member boots with cloud-init's Azure data source, and joins in its zone", async () => {
   await upWith("slaves", "2");
   guest = compute.guest as Guest;
@@ -187,11 +193,13 @@ it("an update in place reaches both members, and keeps their tasks", async () =>
   expect(await ids()).toEqual(before);
 });
 
-it("it drains for a scheduled reboot, and returns without failing a health probe", async () => {
+it("it drains for a scheduled reboot, and returns without refusing a health probe", async () => {
   const { id } = (await agents())[guestName] as Agent;
   await withoutFailedRequests(() => compute.announce(numbers.guestMember, "Reboot"));
   await expectTasksOn(numbers.containerMember, numbers.containerMember);
 
+  const bootId = () => guest.run("cat /proc/sys/kernel/random/boot_id");
+  const before = await bootId();
   await guest.run("systemd-run --on-active=3 --timer-property=AccuracySec=1 systemctl reboot");
   const results = new Set<number | string>();
   await until("the agent to stop and return", 1200, async () => {
@@ -199,13 +207,14 @@ it("it drains for a scheduled reboot, and returns without failing a health probe
     if (result !== 200) results.add(result);
     return (result === 200 && results.size > 0) || undefined;
   });
+  expect(await bootId()).not.toBe(before);
   compute.instance(numbers.guestMember)?.finishEvent();
   await until("the agent's reactivation", 600, async () => {
     const agent = (await agents())[guestName];
     ensure(agent?.id === id && agent.active && !agent.deactivated, agent ?? "not registered");
     return true;
   });
-  // Azure tolerates only timeouts. Any other result makes it replace the member.
+  // A refused connection or an HTTP error would make Azure replace the member at once.
   expect([...results]).toEqual(["no response"]);
   expect(await guest.run("systemctl list-units --failed --plain --no-legend")).toBe("");
 });
