@@ -147,7 +147,7 @@ timeout 60 sh -c 'until journalctl --unit mesos-agent | grep -q "OOM killer"; do
 describe("task limits", () => {
   let trial: LimitsTrial;
   beforeAll(async () => {
-    for (const kind of kinds) await succeeded(drover("remove", kind, "--yes"));
+    await Promise.all(kinds.map((kind) => succeeded(drover("remove", kind, "--yes"))));
     trial = await LimitsTrial.open({
       stack: cluster.stack,
       onSlave: (script) => guest.run(script),
