@@ -90,6 +90,11 @@ RUN mkdir /etc/apt/mirrors && rm -f /etc/apt/sources.list /etc/apt/sources.list.
       >/etc/systemd/system/walinuxagent.service.d/mock.conf \
 # Only a real Azure machine has the disks that this program would ask the metadata service about.
  && rm -f /usr/sbin/azure-vm-utils-selftest
+# The first boot installs Docker. These would add minutes to that under emulation.
+RUN sed -i s/https/http/ /etc/apt/mirrors/* && apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      containerd criu dbus-user-session docker-buildx docker-cli git glusterfs-client needrestart \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* && sed -i s/http/https/ /etc/apt/mirrors/* && ! command -v dockerd
 COPY run-extension /usr/local/sbin/
 
 # A developer's computer, with Debian sid's Docker and AppArmor. A mirror's copy of sid's index expires within a week.
