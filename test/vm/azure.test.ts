@@ -143,7 +143,7 @@ it("`status` warns of a member whose volume driver has stopped", async () => {
 
 it("`logs` and `ssh` reach a member, although the stack does not list it", async () => {
   for (const name of ["volumes", containerName])
-    expect(await drover("logs", name)).toContain("Stopped volumes.service");
+    expect(await drover("logs", name, "--lines", "1000")).toContain("Stopped volumes.service");
   expect(await checkout.run("./drover", ["ssh", "-e", stack, containerName, "hostname"])).toBe(`${containerName}\n`);
 });
 

@@ -1,5 +1,5 @@
 # `hypervisor` and `qemu` run one guest each, so that the host needs nothing but Docker. The other stages are guests' root
-# file systems. Only `azure` has cloud-init, and none knows a real metadata address.
+# file systems. Only `azure` has cloud-init, which asks a mock on a test address.
 
 FROM debian:trixie-slim AS hypervisor
 RUN apt-get update \
