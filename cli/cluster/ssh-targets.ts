@@ -38,7 +38,7 @@ export function coreTargets(stack: string, outputs: Outputs): SshTarget[] {
 let timedStack: string | undefined;
 
 /** A missing or invalid environment file must not stop a command that needs only the state, so it keeps the default. */
-function useTimeoutOf(stack: string): void {
+export function useTimeoutOf(stack: string): void {
   if (timedStack === stack) return;
   timedStack = stack;
   try {

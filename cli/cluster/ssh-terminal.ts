@@ -1,9 +1,11 @@
+import { readyTimeout } from "@drover/lib/ready-timeout";
+import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { sshArgs } from "../../components/machines/ssh-options";
 import { root } from "../host/paths";
 import { writeSshKey } from "../pulumi/load-stack";
 import type { Outputs } from "../pulumi/state";
 import { runInTerminal } from "../terminal/run";
-import type { Login } from "./ssh-targets";
+import { type Login, useTimeoutOf } from "./ssh-targets";
 
 export interface TerminalCommand {
   /** A shell command line. Default: an interactive shell. */
@@ -20,10 +22,12 @@ export function sshInTerminal(
   { line, hasTerminal = false }: TerminalCommand,
 ): Promise<number> {
   const key = writeSshKey(stack, ssh.privateKey);
+  useTimeoutOf(stack);
+  const readyTimeoutSeconds = machineTimeout(readyTimeout.defaultSeconds);
   return runInTerminal("ssh", [
     "-F",
     "none",
-    ...sshArgs({ key, stack, root, hostname, instance, jump: bastion ?? undefined }),
+    ...sshArgs({ key, stack, root, hostname, instance, jump: bastion ?? undefined, readyTimeoutSeconds }),
     "-o",
     "BatchMode=no",
     ...(hasTerminal ? ["-t"] : []),
