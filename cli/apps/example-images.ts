@@ -29,11 +29,8 @@ async function slavesOnDocker(stack: string): Promise<SshTarget[]> {
 /** @returns undefined if the slave does not respond */
 async function hasImage(slave: SshTarget, { tag = "" }: ImageSpec): Promise<boolean | undefined> {
   try {
-    return (
-      (
-        await execOn(slave, shellCommand(["docker", "image", "ls", "-q", tag]), machineTimeout(commandTimeoutMs))
-      ).trim() !== ""
-    );
+    const list = shellCommand(["docker", "image", "ls", "-q", tag]);
+    return (await execOn(slave, list, machineTimeout(commandTimeoutMs))).trim() !== "";
   } catch (error) {
     process.stderr.write(`warning: cannot check whether ${slave.hostname} has ${tag}: ${(error as Error).message}\n`);
     return undefined;

@@ -158,10 +158,8 @@ async function pause(cluster: VolumeCluster, deployer: Deployer, volume: string,
   }
   await deployer.awaitStop(apps);
   const holder = async () => (await storage.inventory()).volumes.find(({ name }) => name === volume)?.holder?.slave;
-  if (
-    await poll(async () => (await holder()) === undefined, { timeoutMs: machineTimeout(releaseTimeoutMs), intervalMs })
-  )
-    return;
+  const isReleased = async () => (await holder()) === undefined;
+  if (await poll(isReleased, { timeoutMs: machineTimeout(releaseTimeoutMs), intervalMs })) return;
   throw new Error(
     `${volume} is still in use on ${await holder()}, by a container that belongs to no app or job. Nothing was changed. Stop that container first.`,
   );
