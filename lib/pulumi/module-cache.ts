@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import Module from "node:module";
+import Module, { findSourceMap, SourceMap } from "node:module";
 import { dirname, join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { Script } from "node:vm";
@@ -15,6 +15,8 @@ interface Entry {
   requires: Map<string, string>;
   /** Its JavaScript, after tsx. Absent for JSON, native add-ons and ES modules. */
   code?: string;
+  /** The source map that tsx has appended to it. */
+  sourceMap?: Buffer;
   /** V8's compiled code. */
   compiled?: Buffer;
 }
@@ -55,8 +57,35 @@ function writeEntries(cacheFile: string, key: string, entries: Map<string, Entry
   }
 }
 
-/** Only Node.js's own loader supports source maps for tsx, and `import()`. */
-const needsNodeLoader = (code: string, file: string): boolean => !/\.c?js$/.test(file) || /\bimport\s*\(/.test(code);
+/** Only Node.js's own loader supports `import()`. */
+const needsNodeLoader = (code: string): boolean => /\bimport\s*\(/.test(code);
+
+const sourceMapComment = "\n//# sourceMappingURL=data:application/json;base64,";
+
+function splitSourceMap(code: string, file: string): Pick<Entry, "code" | "sourceMap"> {
+  const at = /\.c?js$/.test(file) || needsNodeLoader(code) ? -1 : code.lastIndexOf(sourceMapComment);
+  if (at < 0) return { code };
+  return { code: code.slice(0, at), sourceMap: Buffer.from(code.slice(at + sourceMapComment.length), "base64") };
+}
+
+/** Gives stack traces their TypeScript positions. Node.js's loader would parse every source map in advance. */
+function mapStackTraces(entries: ReadonlyMap<string, Entry>): void {
+  const parsed = new Map<string, SourceMap | undefined>();
+  const mapped = (site: NodeJS.CallSite): string => {
+    const [file, line, column] = [site.getFileName() ?? "", site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
+    if (!parsed.has(file)) {
+      const text = entries.get(file)?.sourceMap?.toString();
+      parsed.set(file, text ? new SourceMap(JSON.parse(text)) : findSourceMap(file));
+    }
+    const origin = parsed.get(file)?.findOrigin(line, column);
+    if (!origin || !("lineNumber" in origin)) return String(site);
+    const source = entries.get(file)?.sourceMap ? file : origin.fileName;
+    const position = `${source}:${origin.lineNumber}:${origin.columnNumber}`;
+    return String(site).replace(`${file}:${line}:${column}`, () => position);
+  };
+  Error.prepareStackTrace = (error, sites) =>
+    [Error.prototype.toString.call(error), ...sites.map(mapped)].join("\n    at ");
+}
 
 /**
  * Caches the CommonJS modules below a folder. It relies on the loader of Node.js 20.
@@ -70,11 +99,13 @@ export function cacheModules(root: string, name: string): () => void {
   } catch {
     return () => {};
   }
-  const key = [process.version, process.arch, ...settings.map((file) => stampOf(join(root, file)))].join();
+  const inputs = [__filename, ...settings.map((file) => join(root, file))];
+  const key = [process.version, process.arch, ...inputs.map(stampOf)].join();
   const entries = readEntries(cacheFile, key);
   const stamps = new Map<string, string>();
   const uncompiled = new Map<Entry, Script>();
   let hasMissed = false;
+  mapStackTraces(entries);
 
   function entryOf(file: string | null | undefined): Entry | undefined {
     if (!file?.startsWith(`${root}/`)) return undefined;
@@ -104,10 +135,13 @@ export function cacheModules(root: string, name: string): () => void {
   const prototype = Module.prototype as unknown as LoadedModule;
   const { load, _compile: compile } = prototype;
 
-  function run(module: LoadedModule, file: string, entry: Entry, code: string): void {
-    if (needsNodeLoader(code, file)) return void compile.call(module, code, file);
-    const script = new Script(Module.wrap(code.replace(/^#!/, "//")), { filename: file, cachedData: entry.compiled });
-    if (!entry.compiled || script.cachedDataRejected) uncompiled.set(entry, script);
+  function run(module: LoadedModule, file: string, entry: Entry): void {
+    const { code = "", compiled: cachedData } = entry;
+    if (!cachedData && needsNodeLoader(code)) return void compile.call(module, code, file);
+    // The wrapper gets a line of its own, which keeps the columns of the first line.
+    const wrapped = Module.wrap(`\n${code.replace(/^#!/, "//")}`);
+    const script = new Script(wrapped, { filename: file, lineOffset: -1, cachedData });
+    if (!cachedData || script.cachedDataRejected) uncompiled.set(entry, script);
     const require = Object.assign((request: string) => module.require(request), Module.createRequire(file));
     script.runInThisContext().call(module.exports, module.exports, require, module, file, dirname(file));
   }
@@ -117,16 +151,16 @@ export function cacheModules(root: string, name: string): () => void {
     const mayBeEsm = format === "module" || /^(import|export)\b/m.test(code);
     const entry = mayBeEsm || this.id === "." ? undefined : entryOf(file);
     if (!entry) return compile.call(this, code, file, format);
-    entry.code = code;
+    Object.assign(entry, splitSourceMap(code, file));
     hasMissed = true;
-    return run(this, file, entry, code);
+    return run(this, file, entry);
   });
   replace(prototype, "load", function (this: LoadedModule, file: string) {
     const entry = entryOf(file);
     if (entry?.code === undefined || this.id === ".") return load.call(this, file);
     this.filename = file;
     this.paths = loader._nodeModulePaths(dirname(file));
-    run(this, file, entry, entry.code);
+    run(this, file, entry);
     this.loaded = true;
   });
 

@@ -51,10 +51,11 @@ function patchSdk(): void {
     return deferred.test(args[0]) ? placeholder(now) : now();
   });
 
-  // The SDK's trace mapper cannot find tsx's source maps, but Node.js can. Loading it now keeps it from being installed later.
+  // The SDK's trace mapper cannot find tsx's source maps. Loading it now keeps it from being installed later.
   const requireOfSdk = Module.createRequire(require.resolve("@pulumi/pulumi"));
+  const { prepareStackTrace } = Error;
   requireOfSdk("source-map-support/register");
-  Reflect.deleteProperty(Error, "prepareStackTrace");
+  Error.prepareStackTrace = prepareStackTrace;
 
   disableTraces();
   disableUnusedDebugLog();
