@@ -22,6 +22,8 @@ export interface Target {
   includes?: readonly string[];
   /** A Pulumi plugin, which starts in every run and uses little of its code in most. */
   isPlugin?: boolean;
+  /** A plugin that needs no CA certificates. */
+  usesNoTls?: boolean;
 }
 
 /** The files of a compiled target. `parts` and `licences` list the npm packages that it includes. */

@@ -13,6 +13,7 @@ export const providerTarget: Target = { ...shipped("provider", "plugins/drover/m
 export const dockerPluginTarget: Target = {
   ...shipped("docker-plugin", "offline/docker-plugin/main.ts", true),
   isPlugin: true,
+  usesNoTls: true,
 };
 
 /** The entry points in the "exports" of package.json that have types. */

@@ -34,7 +34,9 @@ it("keeps the fallback plugin while a stack has resources, and never replaces th
   };
 
   const plugin = await buildPlugin(join(state, "pulumi", "plugins", `resource-docker-v${dockerPluginVersion}`));
-  expect(await installed([{ name: "local", resourceCount: 99 }, { name: "ci" }])).toBe("#!/usr/bin/env node");
+  expect(await installed([{ name: "local", resourceCount: 99 }, { name: "ci" }])).toBe(
+    "#!/usr/bin/env -S NODE_EXTRA_CA_CERTS= node",
+  );
   expect(notes).toEqual([expect.stringContaining("which created local")]);
   expect(await installed([{ name: "local", resourceCount: 0 }])).toBe("official");
   expect(await installed([{ name: "local", resourceCount: 99 }])).toBe("official");

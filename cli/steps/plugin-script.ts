@@ -15,8 +15,10 @@ export async function pluginScript(target: Target): Promise<string> {
     `${target.output}.cache`,
     writeCacheAfterMs,
   ].map((value) => JSON.stringify(value));
+  // Node.js 20 parses these certificates at every start, and Pulumi starts one Docker plugin after the other.
+  const node = target.usesNoTls ? "-S NODE_EXTRA_CA_CERTS= node" : "node";
   // A plugin mostly waits. Optimizing its code would cost more CPU time than it saves.
-  return `#!/usr/bin/env node
+  return `#!/usr/bin/env ${node}
 require("node:v8").setFlagsFromString("--no-opt");
 require(${loader}).requireCached(${args.join(", ")});
 `;
