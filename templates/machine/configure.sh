@@ -20,6 +20,7 @@ say() { echo "$*" 2>/dev/null || true; }
 complain() { echo "$*" >&2 || true; }
 lines() { [ ! -e "$1" ] || cat "$1"; }
 has_line() { grep -qsxF -- "$2" "$1"; }
+contains_line() { [[ $'\n'$1$'\n' == *$'\n'"$2"$'\n'* ]]; }
 listed() { awk -v kind="$1" '$1 == kind { print $2 }' "${2:-$here/manifest}"; }
 hook() { [ ! -e "$here/hooks/$1" ] || sh -e "$here/hooks/$1" </dev/null; }
 part_of() { awk -v unit="$1" '$1 == "part" { part = $2 } $1 == "unit" && $2 == unit { print part }' "$here/manifest"; }
@@ -80,7 +81,7 @@ fetch_images() {
   [ ${#images[@]} -gt 0 ] || return 0
   present=$(docker image ls --format '{{.Repository}}:{{.Tag}}')
   for image in "${images[@]}"; do
-    if grep -qxF "$image" <<<"$present" || docker image inspect "$image" >/dev/null 2>&1; then continue; fi
+    if contains_line "$present" "$image" || docker image inspect "$image" >/dev/null 2>&1; then continue; fi
     if [[ $image != drover/* ]]; then pull "$image"
     elif [ -n "${DROVER_IMAGE_SOURCE:-}" ]; then $DROVER_IMAGE_SOURCE "$image" | docker load --quiet >/dev/null
     else
@@ -97,10 +98,18 @@ differs() {
   [ "${modes[0]}" != "${modes[1]}" ]
 }
 
+active_among() {
+  local state
+  while read -r state; do
+    case $state in active | reloading | refreshing) echo "$1" ;; esac
+    shift
+  done < <(systemctl is-active "$@")
+}
+
 # Compares the configuration with the machine's files, and sets `changed`, `obsolete` and `actions`.
 # An action is "<method> <unit>". Each unit has one, the most disruptive.
 plan() {
-  local kind name list action unit part='' wanted=()
+  local kind name list action unit own running part='' wanted=()
   local -A is_wanted=() method=() rank=([reload]=1 [restart]=2 [drain]=3)
   changed=() obsolete=() actions=()
   former=$(former_manifest)
@@ -128,15 +137,18 @@ plan() {
     unit=${action#*:}
     [ "${rank[${method[$unit]:-reload}]}" -gt "${rank[${action%%:*}]}" ] || method[$unit]=${action%%:*}
   done
+  [ ${#method[@]} -gt 0 ] || return 0
+  own=$(listed unit)
+  running=$(active_among "${!method[@]}")
   # The units of Debian's packages come first, then ours in the order of the configuration.
   for unit in "${!method[@]}"; do
-    if ! has_line "$here/manifest" "unit $unit" && ! grep -qxF "unit $unit" <<<"$former" && systemctl is-active --quiet "$unit"; then
+    if ! contains_line "$own" "$unit" && ! contains_line "$former" "unit $unit" && contains_line "$running" "$unit"; then
       actions+=("${method[$unit]} $unit")
     fi
   done
-  for unit in $(listed unit); do
+  for unit in $own; do
     [ -n "${method[$unit]:-}" ] || continue
-    if grep -qxF "unit $unit" <<<"$former" || systemctl is-active --quiet "$unit"; then actions+=("${method[$unit]} $unit"); fi
+    if contains_line "$former" "unit $unit" || contains_line "$running" "$unit"; then actions+=("${method[$unit]} $unit"); fi
   done
 }
 
@@ -216,6 +228,7 @@ await_second_start() { await_unit "$1" >/dev/null 2>&1 || { restart "$1" && awai
 was_restarted_already() { systemctl show --value --property=Requires "$1" | tr ' ' '\n' | grep -xFf $undo/watched >/dev/null; }
 
 # Replaces files atomically. The first argument is the folder that has them.
+# Perl, which is part of every Debian system, saves two processes for each file.
 place() {
   local from=$1 path folder
   shift
@@ -228,10 +241,19 @@ place() {
       echo "$folder" >>$state/folders
       mkdir -p "${path%/*}"
     fi
-    cp -p "$from$path" "$path.drover-new"
   done
+  perl -MFcntl -e '
+    $from = shift; undef $/;
+    for (@ARGV) {
+      $new = "$_.drover-new";
+      unlink $new;
+      open(IN, "<", "$from$_") and @s = stat IN and defined($content = <IN>) and close IN
+        and sysopen(OUT, $new, O_WRONLY | O_CREAT | O_EXCL, 0600) and print OUT $content
+        and chown(@s[4, 5], *OUT) and chmod($s[2] & 07777, *OUT) and close OUT and utime(@s[8, 9], $new)
+        or warn("cannot write $_: $!\n"), exit 1;
+    }' "$from" "$@"
   sync "${@/%/.drover-new}"
-  for path; do mv -T "$path.drover-new" "$path"; done
+  perl -e 'rename("$_.drover-new", $_) or warn("cannot replace $_: $!\n"), exit 1 for @ARGV' "$@"
 }
 
 # Deletes a file, or puts back the one that the machine had before Drover.
@@ -247,9 +269,9 @@ remove() {
 begin() {
   local path unit added
   mkdir -p $undo/files $state/before
-  added=$'\n'$(lines $undo/added)$'\n'
+  added=$(lines $undo/added)
   for path in "${changed[@]}" "${obsolete[@]}"; do
-    if [ -e "$undo/files$path" ] || [[ $added == *$'\n'"$path"$'\n'* ]]; then continue; fi
+    if [ -e "$undo/files$path" ] || contains_line "$added" "$path"; then continue; fi
     if [ ! -e "$path" ]; then
       echo "$path" >>$undo/added
       continue
