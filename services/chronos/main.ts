@@ -1,10 +1,12 @@
 import { createLogger } from "@drover/lib/log";
+import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { startChronos } from "./chronos";
 import { readSettings } from "./settings";
 
 async function main(): Promise<void> {
   const settings = readSettings(process.argv.slice(2), process.env);
   const log = createLogger("chronos");
+  releaseStartUpMemory();
   const chronos = await startChronos(settings, log);
   log.info({ port: chronos.port }, "serving");
   for (const signal of ["SIGTERM", "SIGINT"] as const) {

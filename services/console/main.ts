@@ -1,6 +1,7 @@
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
+import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { Console } from "./console";
 import { runbookPage } from "./monitoring/runbook-page";
 
@@ -18,6 +19,7 @@ import { readSettings } from "./settings";
 
 async function main(): Promise<void> {
   const log = createLogger("console");
+  releaseStartUpMemory();
   try {
     const settings = readSettings(process.env);
     const files = {

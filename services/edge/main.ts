@@ -2,6 +2,7 @@ import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
+import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { serveAuthApi } from "./auth-api";
 import { Certificates } from "./certificates/certificates";
 import { Edge } from "./edge";
@@ -22,6 +23,7 @@ const STALE_POLLS = 3;
 
 async function main(): Promise<void> {
   const log = createLogger("edge");
+  releaseStartUpMemory();
   try {
     const settings = readSettings(process.env);
     const master = new MasterSocket(settings.masterSocket);

@@ -1,4 +1,5 @@
 import { createLogger } from "@drover/lib/log";
+import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { startMarathon } from "./marathon";
 import { readSettings } from "./settings";
 
@@ -7,6 +8,7 @@ const shutdownTimeoutMs = 5_000;
 async function main(): Promise<void> {
   const { settings, ignored } = readSettings(process.env);
   const log = createLogger("marathon", settings.logging_level);
+  releaseStartUpMemory();
   for (const variable of ignored) log.warn({ variable }, "ignoring an unknown variable");
   const exit = (code: number) => {
     // A hanging shutdown must not keep a deposed leader alive.

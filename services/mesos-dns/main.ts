@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { createLogger } from "@drover/lib/log";
+import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { readConfig } from "./config";
 import { VERSION } from "./http-api";
 import { MesosDns } from "./mesos-dns";
@@ -31,6 +32,7 @@ async function main(): Promise<void> {
       return;
     }
     const log = createLogger("mesos-dns", v === "0" ? "info" : "debug");
+    releaseStartUpMemory();
     const config = readConfig(path);
     if (config.unknownKeys.length > 0) log.warn({ keys: config.unknownKeys }, "config.json has unknown keys");
     const server = new MesosDns(config, log, fail);
