@@ -228,7 +228,7 @@ await_second_start() { await_unit "$1" >/dev/null 2>&1 || { restart "$1" && awai
 was_restarted_already() { systemctl show --value --property=Requires "$1" | tr ' ' '\n' | grep -xFf $undo/watched >/dev/null; }
 
 # Replaces files atomically. The first argument is the folder that has them.
-# Perl, which is part of every Debian system, saves two processes for each file.
+# Perl, which is part of every Debian system, renames them all in one process.
 place() {
   local from=$1 path folder
   shift
@@ -241,17 +241,8 @@ place() {
       echo "$folder" >>$state/folders
       mkdir -p "${path%/*}"
     fi
+    cp -p "$from$path" "$path.drover-new"
   done
-  perl -MFcntl -e '
-    $from = shift; undef $/;
-    for (@ARGV) {
-      $new = "$_.drover-new";
-      unlink $new;
-      open(IN, "<", "$from$_") and @s = stat IN and defined($content = <IN>) and close IN
-        and sysopen(OUT, $new, O_WRONLY | O_CREAT | O_EXCL, 0600) and print OUT $content
-        and chown(@s[4, 5], *OUT) and chmod($s[2] & 07777, *OUT) and close OUT and utime(@s[8, 9], $new)
-        or warn("cannot write $_: $!\n"), exit 1;
-    }' "$from" "$@"
   sync "${@/%/.drover-new}"
   perl -e 'rename("$_.drover-new", $_) or warn("cannot replace $_: $!\n"), exit 1 for @ARGV' "$@"
 }
