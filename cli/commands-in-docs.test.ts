@@ -4,6 +4,8 @@ import { scripts } from "../package.json";
 import { readArgs } from "./init/questions";
 import { program } from "./program";
 
+const { commands } = program();
+
 /** The `drover …` and `npm run …` commands in a page, up to the first shell operator. */
 function commandsIn(page: string): string[] {
   const text = readFileSync(page, "utf8").replace(/<[\w -]+>|…/g, "some");
@@ -15,7 +17,7 @@ function commandsIn(page: string): string[] {
 function isKnown(line: string): boolean {
   const [name = "", ...words] = line.replace(/^(drover|npm run( -s)?) /, "").split(/ +/);
   if (name === "some") return true;
-  const command = program().commands.find((each) => each.name() === name);
+  const command = commands.find((each) => each.name() === name);
   const byNpm = line.startsWith("npm");
   if (!command) return byNpm && name in scripts;
   // Flags before `--` are npm's own.

@@ -30,6 +30,8 @@ vi.mock("../components/machines/ssh-options", async (original) => ({
   ...(await original<object>()),
   keyFile: () => `${sshFolder}/unreachable`,
 }));
+// Each retry advances the clock instead of waiting.
+vi.mock("node:timers/promises", () => ({ setTimeout: async (ms: number) => vi.setSystemTime(Date.now() + ms) }));
 
 let printed: string;
 let folder: string;
@@ -46,7 +48,7 @@ beforeEach(() => {
   });
 });
 afterEach(() => {
-  vi.restoreAllMocks();
+  vi.useRealTimers().restoreAllMocks();
   vi.unstubAllEnvs();
   rmSync(folder, { recursive: true });
   process.exitCode = undefined;
