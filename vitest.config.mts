@@ -11,12 +11,11 @@ const browser = "**/*.browser.test.ts";
 /** Each of these folders is a project of its own. */
 const suites = "test/{cluster,engine,openstack,workloads,faults,upgrade,vm}/**";
 
-/** Other projects run these with small numbers. */
-const inFullSize = [
-  "services/edge/edge.integration.test.ts",
-  "services/edge/connections.long.test.ts",
-  "services/volumes/failover.long.test.ts",
-];
+/** `integration` runs it with small numbers. */
+const inFullSize = "services/edge/edge.integration.test.ts";
+
+/** Holds connections open for 15 minutes. */
+const mostlyIdle = "services/edge/connections.long.test.ts";
 
 /** The Pulumi program with the SDK's mocks. These files start no servers. */
 const program = `test/program/${integration}`;
@@ -113,7 +112,8 @@ export default defineConfig({
 
       project("engine-long", 480, { include: [longEngine] }),
       project("long-parallel", 360, { include: selfContained }),
-      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine, ...selfContained] }),
+      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine, mostlyIdle, ...selfContained] }),
+      project("long-idle", 240, { include: [mostlyIdle] }),
       // A real cluster without internal authentication, like `local`.
       serial("cluster-long", 900, {
         include: ["test/cluster/**/*.long.test.ts"],
@@ -127,7 +127,7 @@ export default defineConfig({
         globalSetup: "test/workloads/support/global-setup.ts",
       }),
       serial("faults", 1200, {
-        include: ["test/faults/**/*.test.ts", ...inFullSize],
+        include: ["test/faults/**/*.test.ts", inFullSize],
         env: { DROVER_TEST_FULL_SIZE: "yes" },
         globalSetup: testCluster,
         setupFiles: newClusterAfterFailure,

@@ -13,8 +13,8 @@ it("runs every project in exactly one of the two tiers, except the virtual machi
 it.each([
   ["unit", ["unit"]],
   ["integration", ["integration", "program"]],
-  ["long", ["engine-long", "long-parallel", "long"]],
-  ["fast", ["unit", "integration", "program", "engine-long", "long-parallel", "long"]],
+  ["long", ["engine-long", "long-parallel", "long", "long-idle"]],
+  ["fast", ["unit", "integration", "program", "engine-long", "long-parallel", "long", "long-idle"]],
 ])("--only %s runs %j", (only, projects) => {
   expect(projectsOf({ only })).toEqual(projects);
 });

@@ -6,8 +6,8 @@ export type Pool = readonly string[];
 export interface Phase {
   pool: Pool;
   /**
-   * Runs at the same time with a low priority, in the time that `pool` waits for servers. Its tests must be
-   * computations, which cannot fail from being slow.
+   * Runs at the same time with a low priority, in the time that `pool` waits for servers. Its tests must not fail
+   * from being slow.
    */
   background?: Pool;
 }
@@ -20,7 +20,8 @@ export interface Selection {
 
 /** The names of `--only` that stand for several projects. */
 const integration = ["integration", "program"];
-const long = ["engine-long", "long-parallel", "long"];
+const busyLong = ["engine-long", "long-parallel", "long"];
+const long = [...busyLong, "long-idle"];
 
 const inTurn = (...pools: Pool[]): Phase[] => pools.map((pool) => ({ pool }));
 
@@ -29,7 +30,7 @@ const standardTier = [
   { pool: ["engine", "integration"], background: ["program"] },
   ...inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
 ];
-const longFiles = inTurn(long, ["cluster-long"]);
+const longFiles = [{ pool: busyLong }, { pool: ["cluster-long"], background: ["long-idle"] }];
 const longTier = [...longFiles, ...inTurn(["upgrade"], ["workloads"], ["faults"], ["openstack"])];
 
 export function phasesOf(selection: Selection): Phase[] {

@@ -5,7 +5,7 @@ import { VolumeSlaves } from "./test/slaves";
 import type { TestSlave } from "./test/test-slave";
 
 const graceSeconds = 8;
-const forcedMoves = process.env.DROVER_TEST_FULL_SIZE ? 20 : 5;
+const forcedMoves = 20;
 
 /** Unlike a plain `sync`, this fails when the file has not reached the disk. */
 const fsync = "/bin/busybox dd if=/dev/null of=/data/rows conv=notrunc,fsync 2>/dev/null";
