@@ -1,3 +1,4 @@
+import { createSecureContext, type SecureContext } from "node:tls";
 import { type HttpResponse, sendRequest } from "@drover/lib/http/client";
 import type { Outputs } from "../../../cli/pulumi/state";
 
@@ -15,11 +16,14 @@ export interface HttpRequest {
 export class PublicEndpoint {
   readonly domain: string;
   readonly httpsPort: number;
+  /** Creating it costs about as much as a request. */
+  private readonly trust: { secureContext: SecureContext };
 
   constructor(private readonly outputs: Outputs) {
     const url = new URL(outputs.endpoints.frontDoor ?? "");
     this.domain = url.hostname;
     this.httpsPort = Number(url.port) || 443;
+    this.trust = { secureContext: createSecureContext({ ca: outputs.caCertificate }) };
   }
 
   /** `name.<domain>`, the host of an alias or an app. */
@@ -38,7 +42,7 @@ export class PublicEndpoint {
       timeoutMs: timeoutSeconds * 1000,
       headers: { host: `${host}:${this.httpsPort}` },
       servername: host,
-      ca: this.outputs.caCertificate,
+      ...this.trust,
       agent: false,
       ...(request.password && { auth: `${username}:${password}` }),
     });

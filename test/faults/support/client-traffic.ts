@@ -21,7 +21,7 @@ export class ClientTraffic {
   readonly defined = { apps: [] as string[], jobs: [] as string[] };
   /** The total time without a reachable leader, in seconds. */
   readonly leaderless: Record<ElectedService, number> = { mesos: 0, marathon: 0, chronos: 0 };
-  private isStopped = false;
+  private readonly stopping = new AbortController();
   private readonly running: Promise<unknown>;
 
   constructor(private readonly cluster: FaultCluster) {
@@ -35,7 +35,7 @@ export class ClientTraffic {
 
   private async write(): Promise<void> {
     const name = Date.now().toString(36);
-    for (let i = 0; !this.isStopped; i++) {
+    for (let i = 0; !this.stopping.signal.aborted; i++) {
       const row = `${name}-${i}`;
       const response = await this.cluster.frontDoor.request(Ledger.app, `/rows/${row}`).catch(() => undefined);
       if (response?.status === 200) this.acknowledged.push(row);
@@ -49,13 +49,13 @@ export class ClientTraffic {
         ({ status }) => status < 300,
         () => false,
       );
-    while (!this.isStopped) {
+    while (!this.stopping.signal.aborted) {
       const name = `${idlePrefix}-${Date.now().toString(36)}`;
       const app = { id: `/${idlePrefix}/${name}`, cmd: "true", instances: 0, portDefinitions: [] };
       if (await post("marathon", "/v2/apps", app)) this.defined.apps.push(app.id);
       const job = { name, command: "true", schedule: "R1/2099-01-01T00:00:00Z/PT1H" };
       if (await post("chronos", "/v1/scheduler/iso8601", job)) this.defined.jobs.push(name);
-      await delay(defineEveryMs);
+      await delay(defineEveryMs, undefined, { signal: this.stopping.signal }).catch(() => {});
     }
   }
 
@@ -75,7 +75,7 @@ export class ClientTraffic {
   }
 
   private async watchLeader(service: ElectedService): Promise<void> {
-    while (!this.isStopped) {
+    while (!this.stopping.signal.aborted) {
       const startedMs = Date.now();
       const hasLeader = await this.cluster.leader(service).then(
         () => true,
@@ -87,7 +87,7 @@ export class ClientTraffic {
   }
 
   async stop(): Promise<void> {
-    this.isStopped = true;
+    this.stopping.abort();
     await Promise.all([this.pages.stop(), this.running]);
   }
 }
