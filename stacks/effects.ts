@@ -297,6 +297,7 @@ export const effects: Readonly<Record<string, Effect>> = {
     slave: [...restart("haproxy", "mesos-agent", "volumes"), files],
     note: "Values up to 300 change no machine.",
   },
+  gateTimeoutSeconds: none,
   internalAuth: fixed,
   oidc: onCore("edge"),
   ...all("oidc", ["issuer", "clientId", "clientSecret", "caFile", "scopes"], onCore("edge")),

@@ -160,4 +160,7 @@ export const serviceSettings = {
     .min(10, "at least 10")
     .max(readyTimeout.maxSeconds, `at most ${readyTimeout.maxSeconds}`)
     .default(readyTimeout.defaultSeconds),
+
+  /** Time that an update waits for a changed core service to become healthy, or for the rest of its quorum. It grows with `readyTimeoutSeconds` above 300. */
+  gateTimeoutSeconds: wholeSeconds.min(10, "at least 10").max(3_600, "at most 3600, an hour").default(180),
 };

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { configFile } from "../../cli/pulumi/stack";
 import { npm, pulumi, succeeded } from "../cluster/support/cli";
 import { runningContainers } from "../cluster/support/engine";
@@ -20,11 +20,11 @@ afterAll(async () => {
 const set = (path: string, value: string) =>
   succeeded(pulumi(["config", "set", "--path", `drover:${path}`, value, "-s", stack]));
 
-// Three tests wait for a health gate to time out, which takes longer with the test cluster's own setting.
-beforeAll(async () => {
-  await set("readyTimeoutSeconds", "300");
-  await succeeded(up());
-});
+/** An update that waits for a health gate to time out. The cluster's `readyTimeoutSeconds` doubles the setting. */
+async function failingUp() {
+  await set("gateTimeoutSeconds", "15");
+  return up().finally(() => set("gateTimeoutSeconds", "180"));
+}
 
 /** The attribute `changed` of each active agent. */
 async function changedAttributes({ frontDoor }: FaultCluster): Promise<unknown[]> {
@@ -63,9 +63,9 @@ it("a broken core service image stops at the first machine, and reverting the se
       const before = readFileSync(configFile(stack), "utf8");
       const broken = "nginx:latest";
       await set("images.marathon", broken);
-      const { code, output } = await up();
+      const { code, output } = await failingUp();
       expect(code).not.toBe(0);
-      expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 180 s after its change/s);
+      expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 30 s after its change/s);
       expect(output).toContain(`To roll back, restore the previous value and run \`drover up ${stack}\``);
       const inspections = cluster
         .names("core")
@@ -88,7 +88,7 @@ it("a ZooKeeper update stops no server while another is down, and succeeds once 
       await set("limits.zookeeper.memoryMb", "900");
       await cluster.on("ops120", "docker stop zookeeper");
       try {
-        const { code, output } = await up();
+        const { code, output } = await failingUp();
         expect(code).not.toBe(0);
         expect(output).toMatch(
           /cannot update zookeeper on ops100 without losing quorum.*ZooKeeper on ops120 is not serving/,
@@ -119,7 +119,7 @@ it("a broken Mesos image reaches only one master, even when the update is repeat
       await set("images.mesos", "nginx:latest");
       await set("slave.attributes.changed", "with-the-version");
       await set("limits.marathon.memoryMb", "700");
-      const { code, output } = await up();
+      const { code, output } = await failingUp();
       expect(code).not.toBe(0);
       expect(output).toContain("mesos-master on ops100 is not healthy");
       await killAt(/waiting for mesos-master on ops100: not healthy/, stack);

@@ -5,12 +5,12 @@ import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import { afterAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { CoreRoutes } from "../quorum/core-routes";
 import { unknown } from "../server/values";
-import { updateOf } from "../test/operation";
+import { updateOf, withoutWaiting } from "../test/operation";
 import { gate as createGate, type GateInputs } from "./gate";
 
 vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise(setImmediate) }));
 
-const update = updateOf(3);
+const update = withoutWaiting(updateOf(3));
 const members = update.environment.core.map(({ hostname, address }) => ({ hostname, address }));
 const [ops1, ops2, ops3] = members.map(({ address }) => address) as [string, string, string];
 const gate = createGate(new CoreRoutes());
@@ -140,6 +140,12 @@ it("takes the members of a gate in older state from the run's configuration", as
   await expect(gate.remove?.(olds, quiet, updateOf(1))).rejects.toThrow("Resize the core without --target");
   await expect(gate.remove?.(olds, quiet)).rejects.toThrow("quorum members are unknown");
   await gate.remove?.(olds, quiet, { kind: "destroy" });
+});
+
+it("waits for the quorum as long as the current drover:gateTimeoutSeconds says", async () => {
+  behind = [ops3];
+  const olds = { ...first("zookeeper", 3), timeoutSeconds: 1 };
+  await expect(gate.remove?.(olds, quiet, update)).rejects.toThrow("(after 0 s)");
 });
 
 it("waits longer for a service when drover:readyTimeoutSeconds is raised", async () => {

@@ -168,7 +168,10 @@ export function gate(routes: CoreRoutes): ResourceHandler<GateInputs, Record<str
       return {};
     },
     async remove(olds, progress, operation) {
-      if (olds.voters !== undefined) await guardQuorum(olds, routes, progress, operation);
+      // The state has the setting's value from the container's last change.
+      const timeoutSeconds =
+        operation?.kind === "update" ? operation.environment.gateTimeoutSeconds : olds.timeoutSeconds;
+      if (olds.voters !== undefined) await guardQuorum({ ...olds, timeoutSeconds }, routes, progress, operation);
     },
   };
 }

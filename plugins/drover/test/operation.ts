@@ -14,3 +14,8 @@ export function updateOf(coreSize = 3, policy: object = {}): Operation & { kind:
   });
   return { kind: "update", environment };
 }
+
+/** The same run, with gates that refuse at once. */
+export function withoutWaiting(update: Operation & { kind: "update" }): Operation & { kind: "update" } {
+  return { ...update, environment: { ...update.environment, gateTimeoutSeconds: 0 } };
+}

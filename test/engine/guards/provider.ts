@@ -11,6 +11,7 @@ import {
   serve,
 } from "../../../plugins/drover/server/serve";
 import { mockConnection } from "../../../plugins/drover/test/mock-cluster";
+import { withoutWaiting } from "../../../plugins/drover/test/operation";
 import { answerOf, computedOutputs } from "../../mocks/cloud";
 
 // The drover provider with its real guards. They query the mock cluster in cluster.json; all other types are mocks.
@@ -29,7 +30,15 @@ function mockHandler(type: string): AnyHandler {
 
 /** Refuses at once instead of waiting for the cluster to recover. */
 function impatient(handler: AnyHandler): AnyHandler {
-  return { ...handler, remove: async (olds, ...rest) => handler.remove?.({ ...olds, timeoutSeconds: 0 }, ...rest) };
+  return {
+    ...handler,
+    remove: async (olds, progress, operation) =>
+      handler.remove?.(
+        { ...olds, timeoutSeconds: 0 },
+        progress,
+        operation?.kind === "update" ? withoutWaiting(operation) : operation,
+      ),
+  };
 }
 
 function implement(): Implementation {
