@@ -35,6 +35,9 @@ function own(parent: "images" | "services" | "apps", name: string): ImageSpec {
   return { name, folder: join(packageRoot, parent, name), ...(hasProgram && { program }), stored: true };
 }
 
+/** What a machine on Docker boots. */
+export const machine: ImageSpec = { ...own("images", "machine"), stored: false };
+
 /** The Mesos master and agent. */
 export const mesos: ImageSpec = { ...own("services", "mesos"), fetched: mesosLibrary };
 
@@ -46,7 +49,7 @@ function serviceImage(name: string): ImageSpec {
 
 /** Every image that set-up can build. */
 export const catalogue: readonly ImageSpec[] = [
-  { ...own("images", "machine"), stored: false },
+  machine,
   ...imageNames.map(serviceImage),
   ...optionalImageNames.map((name) => ({ ...serviceImage(name), stored: false })),
   { ...own("apps", "demo-nginx"), tag: "nginx:latest" },

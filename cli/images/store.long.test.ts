@@ -40,11 +40,12 @@ it("fills a store once for concurrent callers, and derives the next store from i
   await docker("tag", added.reference, hidden);
   await docker("rmi", added.reference);
   const isFilling = () => docker("exec", `${storeName(second)}-filler`, "docker", "version").catch(() => undefined);
-  const builds = poll(isFilling, { timeoutMs: 120_000, intervalMs: 200 }).then(async () => {
+  const build = poll(isFilling, { timeoutMs: 120_000, intervalMs: 200 }).then(async () => {
     await docker("tag", hidden, added.reference);
     await docker("rmi", hidden);
+    return { added: added.reference };
   });
-  await ensureStore(machine, second, () => {}, builds);
+  await ensureStore(machine, second, () => {}, [build]);
   // The second column counts hard links.
   expect(await files(second)).toBe("added 1\nkept 2");
   expect(await files(first)).toBe("kept 2\nremoved 1");

@@ -34,6 +34,9 @@ export interface StoredImage {
   tag?: string | undefined;
 }
 
+/** A running build of several images. It resolves to their references by name. */
+type Build = Promise<Record<string, string>>;
+
 const docker = (...args: string[]) => exec("docker", args, { timeoutMs: machineTimeout(120_000) });
 const tryDocker = (...args: string[]) => tryExec("docker", args, machineTimeout(120_000));
 const words = (text = "") => text.split(/\s+/).filter(Boolean);
@@ -100,24 +103,18 @@ async function load(container: string, references: readonly string[]): Promise<v
 }
 
 /** Loads the missing images into the container's engine, and removes all others. */
-async function synchronize(
-  container: string,
-  images: readonly StoredImage[],
-  builds?: Promise<unknown>,
-): Promise<void> {
+async function synchronize(container: string, images: readonly StoredImage[], builds: readonly Build[]): Promise<void> {
   const inner = (...args: string[]) => docker("exec", container, "docker", ...args);
   const list = ["image", "ls", "--format", "{{.Repository}}:{{.Tag}}"];
-  const [present, built] = [words(await inner(...list)), words(await docker(...list))];
-  const missing = images.map(({ reference }) => reference).filter((reference) => !present.includes(reference));
-  await load(
-    container,
-    missing.filter((reference) => built.includes(reference)),
-  );
-  await builds;
-  await load(
-    container,
-    missing.filter((reference) => !built.includes(reference)),
-  );
+  const present = words(await inner(...list));
+  const missing = new Set(images.map(({ reference }) => reference).filter((each) => !present.includes(each)));
+  const loadMissing = (references: string[]) =>
+    load(
+      container,
+      references.filter((each) => missing.delete(each)),
+    );
+  await Promise.all(builds.map(async (build) => loadMissing(Object.values(await build))));
+  await loadMissing([...missing]);
   for (const { reference, tag } of images) if (tag) await inner("tag", reference, tag);
   const outdated = present.filter((name) => !images.some(({ reference, tag }) => name === reference || name === tag));
   if (outdated.length > 0) await inner("image", "rm", ...outdated);
@@ -125,13 +122,13 @@ async function synchronize(
 
 /**
  * Creates the store for these images unless it exists. Only images that no other store has are copied.
- * @param builds resolves when the host has all images; those that it already has are copied meanwhile
+ * @param builds the images of each are copied as soon as it ends
  */
 export function ensureStore(
   machineImage: string,
   images: readonly StoredImage[],
   note: (text: string) => void,
-  builds?: Promise<unknown>,
+  builds: readonly Build[] = [],
 ): Promise<void> {
   const volume = storeName(images);
   const filler = `${volume}-filler`;

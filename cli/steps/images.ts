@@ -12,7 +12,7 @@ import { writeAtomically } from "../compile/stamp";
 import { readIfExists } from "../host/files";
 import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
 import { buildImages, hasImages } from "../images/build";
-import { appImage, catalogue, examplesUsedIn, type ImageSpec, mesos } from "../images/catalogue";
+import { appImage, catalogue, examplesUsedIn, type ImageSpec, machine } from "../images/catalogue";
 import { keptImageDays, removeOldImages } from "../images/old-images";
 import { isPatchLevelProposed } from "../images/patch-level";
 import { referencesOf } from "../images/references";
@@ -159,13 +159,19 @@ export async function imagesStep(environment?: Environment, requested?: readonly
     },
     async apply(note) {
       if (!runsMachines(environment)) return void (await buildImages([...services, ...apps], note));
-      // Mesos takes the longest, so the store gets the other images meanwhile. A failure is thrown where it is awaited.
-      const mesosBuild = buildImages([mesos], note);
-      mesosBuild.catch(() => {});
-      await buildImages([...services.filter((spec) => spec !== mesos), ...apps], note);
+      // The store gets each batch while the others are being built. Images with the same download share its layer,
+      // which is copied once for each batch.
+      const others = [...services, ...apps].filter((spec) => spec !== machine);
+      const batches = [...new Set(others.map(({ fetched }) => fetched))].map((download) =>
+        others.filter(({ fetched }) => fetched === download),
+      );
+      const builds = batches.map((batch) => buildImages(batch, note));
+      // A failure is thrown where it is awaited.
+      for (const build of builds) build.catch(() => {});
+      await buildImages([machine], note);
       await claimStore(setUp.store);
-      await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note, mesosBuild);
-      await mesosBuild;
+      await ensureStore(setUp.images.machine ?? "", storedImages(setUp.images), note, builds);
+      await Promise.all(builds);
       writeAtomically(storeStamp, await storeIdentity());
       // A refused `drover patch` returns to the previous store.
       if (!isPatchLevelProposed()) await releaseOtherStores(setUp.store);
