@@ -8,7 +8,7 @@
 
 #include "executor-api.hpp"
 #include "flags.hpp"
-#include "pod-guard.hpp"
+#include "pod-reaper.hpp"
 #include "pod.hpp"
 #include "text.hpp"
 
@@ -25,7 +25,7 @@ static mesos::Network dockerNetworkOf(const mesos::ExecutorInfo& executor) {
 
 extern "C" int defaultExecutorMain(int argc, char** argv) {
   const Flags flags = readFlags(argc, argv);
-  if (flags.count("guard")) return guard(flag(flags, "guard")), 0;
+  if (flags.count("reap")) return reapPod(flag(flags, "reap")), 0;
   mallopt(M_ARENA_MAX, 1);
   signal(SIGPIPE, SIG_IGN);
   const std::string sandbox = variable("MESOS_DIRECTORY", ".");
@@ -64,7 +64,7 @@ extern "C" int defaultExecutorMain(int argc, char** argv) {
         allAcknowledged = false;
         agent->report(status);
       };
-      startGuard(options.name);
+      startReaper(options.name);
       pod = std::make_unique<Pod>(loop, options);
     }
     if (!pod) return;

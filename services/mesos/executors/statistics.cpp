@@ -10,7 +10,7 @@
 #include "disk-watch.hpp"
 #include "docker-engine.hpp"
 #include "limits.hpp"
-#include "pod-guard.hpp"
+#include "pod-reaper.hpp"
 #include "text.hpp"
 
 namespace {

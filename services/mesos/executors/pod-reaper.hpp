@@ -9,10 +9,10 @@ std::string podName(const std::string& sandbox);
 std::string podContainersPath(const std::string& pod);
 
 /**
- * Starts a pod's guard: a second instance of this program. It runs outside the executor's session and v1 cgroups, so
+ * Starts a pod's reaper: a second instance of this program. It runs outside the executor's session and v1 cgroups, so
  * it survives whatever kills the executor.
  */
-void startGuard(const std::string& pod);
+void startReaper(const std::string& pod);
 
-/** The guard's body: waits for EOF on stdin, then removes every container with the label `mesos.pod=<pod>`. */
-void guard(const std::string& pod);
+/** The reaper's body: waits for EOF on stdin, then removes every container with the label `mesos.pod=<pod>`. */
+void reapPod(const std::string& pod);

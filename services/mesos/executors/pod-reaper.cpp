@@ -1,4 +1,4 @@
-#include "pod-guard.hpp"
+#include "pod-reaper.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -39,23 +39,23 @@ std::string podContainersPath(const std::string& pod) {
   return "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22mesos.pod%3D" + pod + "%22%5D%7D";
 }
 
-void startGuard(const std::string& pod) {
+void startReaper(const std::string& pod) {
   int ends[2];
-  if (pipe2(ends, O_CLOEXEC)) throw std::runtime_error("cannot create a pipe for the pod's guard");
-  Child child = {{std::filesystem::read_symlink("/proc/self/exe"), "--guard=" + pod}, ownEnvironment()};
+  if (pipe2(ends, O_CLOEXEC)) throw std::runtime_error("cannot create a pipe for the pod's reaper");
+  Child child = {{std::filesystem::read_symlink("/proc/self/exe"), "--reap=" + pod}, ownEnvironment()};
   child.input = ends[0];
   child.cgroups = rootCgroups();
   awaitChild(startChild(child));
   close(ends[0]);  // The write end stays open until this process exits.
 }
 
-void guard(const std::string& pod) {
-  // The agent kills an executor with all its descendants. Fork again so that the guard is not one of them.
+void reapPod(const std::string& pod) {
+  // The agent kills an executor with all its descendants. Fork again so that the reaper is not one of them.
   if (fork() != 0) return;
   char ignored;
   while (read(0, &ignored, 1) > 0) {
   }
-  // The guard may be unable to leave the executor's cgroup, and the sweep spares the pod for as long as it is there.
+  // The reaper may be unable to leave the executor's cgroup, and the sweep spares the pod for as long as it is there.
   if (const auto cgroups = ExecutorCgroups::find(variable("MESOS_DIRECTORY", ".")))
     for (auto& group : cgroups->top.children())
       if (startsWith(group.path, cgroups->top.child(TASK_CGROUP).path)) group.kill();
