@@ -43,8 +43,10 @@ function impatient(handler: AnyHandler): AnyHandler {
 
 function implement(): Implementation {
   const guards = rollingResources();
+  // These run scripts on machines.
+  const { "drover:index:MachineConfig": _machine, "drover:index:PoolConfig": _pool, ...handlers } = guards.handlers;
   return {
-    handlers: new Proxy(guards.handlers, {
+    handlers: new Proxy(handlers, {
       get: (real, type: string): AnyHandler => (real[type] ? impatient(real[type]) : mockHandler(type)),
     }),
     functions: new Proxy(guards.functions, {
