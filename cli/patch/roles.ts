@@ -6,7 +6,7 @@ import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { Progress } from "../../operations/progress";
 import { type Quorum, quorumProblems } from "../../operations/quorum/health";
 import { waitUntilStable } from "../../operations/quorum/stability";
-import { checkSlaveProxies, marathonLeader, probeTimeoutMs } from "../../operations/ready/checks";
+import { checkSlaveServices, marathonLeader, probeTimeoutMs } from "../../operations/ready/checks";
 import { loadBalancerPolicy } from "../../templates/haproxy/settings";
 import { releaseTimeoutSeconds, releaseVolumesCommand } from "../../templates/storage/release-volumes";
 import { type Maintenance, rootShell } from "./machine";
@@ -83,7 +83,7 @@ export function slaveMaintenance(context: PatchContext, slave: SshTarget, slaves
   const { cluster, core, drainTimeoutSeconds: timeoutSeconds } = context;
   const mesos = new MesosOperator(cluster.link.dial, core);
   const activate = async () => {
-    await checkSlaveProxies(cluster.link.dial, [slave]);
+    await checkSlaveServices(cluster.link.dial, [slave]);
     const agent = await mesos.agentOf(slave);
     if (agent?.isDeactivated) await mesos.reactivate(agent.id);
     if (!(await mesos.activeAgents()).has(slave.address)) throw new Error("its agent is not active");

@@ -2,9 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { PassThrough } from "node:stream";
+import { volumesPort } from "@drover/lib/ports";
 import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { checkSlaveProxies, slavesRegistered, zooKeeperMode } from "./checks";
+import { checkSlaveServices, slavesRegistered, zooKeeperMode } from "./checks";
 
 /** A mock master or proxy. */
 async function serve(respond: () => { status: number; body?: unknown }): Promise<number> {
@@ -29,9 +30,21 @@ it("reports a registered slave whose proxy is down, including a scale set member
   const leader = { hostname: "ops100", address: "10.0.0.10" };
   const found = await slavesRegistered(dial, leader, [{ hostname: "slave-000", address: "10.0.0.20" }], 2);
   expect(found.map(({ hostname }) => hostname)).toEqual(["slave-000", "10.0.0.21"]);
-  await expect(checkSlaveProxies(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 is not serving: ");
+  await expect(checkSlaveServices(dial, found)).rejects.toThrow("the proxy on 10.0.0.21 is not serving: ");
   ports["10.0.0.21"] = proxy;
-  await checkSlaveProxies(dial, found);
+  await checkSlaveServices(dial, found);
+});
+
+it("reports a slave whose volume driver is down, and accepts one that asks for a login", async () => {
+  const ports = { 80: await serve(() => ({ status: 200 })), [volumesPort]: 1 };
+  const dial = async (_address, port) => connect(ports[port], "127.0.0.1");
+  const slaves = [{ hostname: "slave-000", address: "10.0.0.20" }];
+  await expect(checkSlaveServices(dial, slaves)).rejects.toMatchObject({
+    message: expect.stringContaining("the volume driver on slave-000 is not running: "),
+    container: "volumes",
+  });
+  ports[volumesPort] = await serve(() => ({ status: 401 }));
+  await checkSlaveServices(dial, slaves);
 });
 
 it("a probe waits for a slow SSH login once drover:readyTimeoutSeconds is raised", async () => {

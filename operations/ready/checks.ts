@@ -4,7 +4,7 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { type Dial, get, type Member } from "@drover/lib/http/tunnel";
 import { findLeader } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
-import { chronosPort, marathonPort, mesosMasterPort, zooKeeperPort } from "@drover/lib/ports";
+import { chronosPort, marathonPort, mesosMasterPort, volumesPort, zooKeeperPort } from "@drover/lib/ports";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
@@ -127,6 +127,17 @@ export async function checkSlaveProxies(dial: Dial, slaves: readonly Member[]): 
       }
     }),
   );
+}
+
+/** Checks the proxy and the volume driver on every slave. An agent registers and accepts tasks without them. */
+export async function checkSlaveServices(dial: Dial, slaves: readonly Member[]): Promise<void> {
+  await checkSlaveProxies(dial, slaves);
+  // Any status will do, because the driver opens this port last.
+  const checkDriver = ({ hostname, address }: Member) =>
+    get(dial, address, volumesPort, "/", probeTimeoutMs()).catch(({ message }: Error) => {
+      throw new NotReadyError(`the volume driver on ${hostname} is not running: ${message}`, hostname, "volumes");
+    });
+  await Promise.all(slaves.map(checkDriver));
 }
 
 /** Checks that every Marathon instance knows the leader. */

@@ -8,7 +8,7 @@ import { waitUntilStable } from "../../../operations/quorum/stability";
 import {
   checkDns,
   checkLoadBalancer,
-  checkSlaveProxies,
+  checkSlaveServices,
   chronosLeader,
   electedMaster,
   marathonLeader,
@@ -53,7 +53,7 @@ async function checkCluster(inputs: ClusterReadyInputs, link: ClusterLink): Prom
   await marathonLeader(link.dial, core);
   if (inputs.chronos === "core") await chronosLeader(link.dial, core);
   const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount);
-  await checkSlaveProxies(link.dial, slaves);
+  await checkSlaveServices(link.dial, slaves);
   await checkDns(link.dial, core, inputs.frontDoor.domain);
   await checkLoadBalancer(inputs.frontDoor);
 }
