@@ -20,6 +20,7 @@ import { diskCleanUp, journalLimit, logShipper, registryCleanUp } from "../../te
 import { configFetcher, configServer, fetchKeys } from "../../templates/machine/catch-up";
 import type { ConfigPart } from "../../templates/machine/config";
 import { dockerPart, openFilesLimit } from "../../templates/machine/docker";
+import { retryFailedStarts } from "../../templates/machine/failed-starts";
 import { resolverPart } from "../../templates/machine/resolver";
 import { authorizedKeys, sshServer } from "../../templates/machine/ssh";
 import { startTimeouts } from "../../templates/machine/start-timeouts";
@@ -112,6 +113,7 @@ export class MachineParts {
       ...this.common("core", resolvers, machine.added ?? {}),
       // Slaves that catch up copy their images from here, so these are all of them.
       { name: "images", images: [...builtImages(environment, build), ...earlierImages] },
+      retryFailedStarts,
       ...when(shared.enabled, () => [glusterServer(shared.tls)]),
       ...when(hasBrick, () => brickWatchdogs(sharedVolume.name, brickFolder)),
       ...when(environment.monitoring, () => [
