@@ -19,6 +19,7 @@ const mostlyIdle = "services/edge/connections.long.test.ts";
 
 /** The Pulumi program with the SDK's mocks. These files start no servers. */
 const program = `test/program/${integration}`;
+const longBrowser = `services/console/${long}`;
 const longEngine = `test/engine/${long}`;
 
 /** Long files with servers, networks and names of their own, which mostly wait for machines to boot. */
@@ -112,7 +113,12 @@ export default defineConfig({
 
       project("engine-long", 480, { include: [longEngine] }),
       project("long-parallel", 360, { include: selfContained }),
-      serial("long", 240, { include: [long], exclude: ["test/cluster/**", longEngine, mostlyIdle, ...selfContained] }),
+      // Alone, like `browser`.
+      serial("long", 240, { include: [longBrowser] }),
+      serial("long-serial", 240, {
+        include: [long],
+        exclude: ["test/cluster/**", longBrowser, longEngine, mostlyIdle, ...selfContained],
+      }),
       project("long-idle", 240, { include: [mostlyIdle] }),
       // A real cluster without internal authentication, like `local`.
       serial("cluster-long", 900, {

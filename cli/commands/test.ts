@@ -9,27 +9,36 @@ import { setUp } from "../setup";
 import { say } from "../terminal/progress";
 import { runInTerminal } from "../terminal/run";
 import { checks, npmBinary } from "../testing/checks";
-import { type Phase, type Pool, phasesOf, type Selection } from "../testing/phases";
+import { type Lane, type Phase, type Pool, phasesOf, type Selection } from "../testing/phases";
 import { counts, failed, type Report, type Result, resultOf } from "../testing/results";
 
 const nameOf = (pool: Pool): string => pool.join("+");
 
-/**
- * Runs projects of vitest.config.mts in one worker pool.
- * @param log a file descriptor. The pool then runs in the background: with a low priority, and its output in that file.
- */
-async function vitest(pool: Pool, args: readonly string[], log?: number): Promise<Result> {
-  const project = nameOf(pool);
-  const file = join(stateDir, `test-${project}.json`);
-  rmSync(file, { force: true });
-  say(`tests: ${project}${log === undefined ? "" : ", in the background"}`);
-  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
+const secondStateDir = join(stateDir, "second-lane");
+
+const reportFile = (pool: Pool, folder = stateDir): string => join(folder, `test-${nameOf(pool)}.json`);
+
+/** Runs projects of vitest.config.mts in one worker pool. @param log a file descriptor for the output */
+function vitest(pool: Pool, { hasLowPriority }: Lane, args: readonly string[], log?: number): Promise<number> {
+  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${reportFile(pool)}`];
   const projects = pool.flatMap((name) => ["--project", name]);
   const words = ["run", ...projects, "--passWithNoTests=false", ...reporters, ...args];
   const env = { ...pulumiEnv(), PATH: toolPath() };
-  const code = await (log === undefined
-    ? runInTerminal(npmBinary("vitest"), words, env)
-    : runInTerminal("nice", ["-n", "10", npmBinary("vitest"), ...words], env, log));
+  return runInTerminal("nice", ["-n", hasLowPriority ? "10" : "0", npmBinary("vitest"), ...words], env, log);
+}
+
+/** A process has one state folder, so this starts the command again. */
+function withSecondState(pool: Pool, args: readonly string[], log?: number): Promise<number> {
+  const unset = process.env.PULUMI_BACKEND_URL === localBackendUrl ? ["-u", "PULUMI_BACKEND_URL"] : [];
+  const command = ["./drover", "test", "--only", nameOf(pool), ...args];
+  return runInTerminal("env", [...unset, ...command], { DROVER_STATE_DIR: secondStateDir }, log);
+}
+
+async function runPool(pool: Pool, lane: Lane, args: readonly string[], log?: number): Promise<Result> {
+  const project = nameOf(pool);
+  const file = reportFile(pool, lane.hasOwnState ? secondStateDir : stateDir);
+  rmSync(file, { force: true });
+  const code = await (lane.hasOwnState ? withSecondState(pool, args, log) : vitest(pool, lane, args, log));
   if (!existsSync(file)) return failed(`${project}: vitest wrote no report`);
   const result = resultOf(JSON.parse(readFileSync(file, "utf8")) as Report);
   if (code !== 0 && result.failures.length === 0) result.failures.push(`${project}: vitest exited with code ${code}`);
@@ -50,17 +59,26 @@ async function timed(name: string, run: () => Promise<Result>): Promise<Outcome>
   return { result, row: `${name}: ${counts([result])}, in ${minutes} min\n` };
 }
 
-/** Runs a pool, and another in the background. The output of that one follows at the end. */
-async function runPhase({ pool, background }: Phase, args: readonly string[]): Promise<Outcome[]> {
-  const foreground = timed(nameOf(pool), () => vitest(pool, args));
-  if (!background) return [await foreground];
-  const name = nameOf(background);
-  const file = join(stateDir, `test-${name}.log`);
-  const log = openSync(file, "w");
-  const outcomes = await Promise.all([foreground, timed(`${name} (background)`, () => vitest(background, args, log))]);
-  closeSync(log);
-  process.stdout.write(readFileSync(file));
+/** @param logFile receives the output instead of the terminal */
+async function runLane(lane: Lane, args: readonly string[], logFile?: string): Promise<Outcome[]> {
+  const log = logFile ? openSync(logFile, "w") : undefined;
+  const outcomes: Outcome[] = [];
+  for (const pool of lane.pools) {
+    say(`tests: ${nameOf(pool)}${logFile ? `, in the background: see ${logFile}` : ""}`);
+    outcomes.push(
+      await timed(`${nameOf(pool)}${logFile ? " (background)" : ""}`, () => runPool(pool, lane, args, log)),
+    );
+  }
+  if (log !== undefined) closeSync(log);
   return outcomes;
+}
+
+/** The first lane has the terminal. The output of the others follows at the end. */
+async function runPhase(lanes: Phase, args: readonly string[]): Promise<Outcome[]> {
+  const logs = lanes.map((_, index) => (index === 0 ? undefined : join(stateDir, `test-lane-${index + 1}.log`)));
+  const outcomes = await Promise.all(lanes.map((lane, index) => runLane(lane, args, logs[index])));
+  for (const file of logs) if (file) process.stdout.write(readFileSync(file));
+  return outcomes.flat();
 }
 
 export function addTest(drover: Command): void {

@@ -3,7 +3,9 @@ import config from "../../vitest.config.mts";
 import { phasesOf, type Selection } from "./phases";
 
 const projectsOf = (selection: Selection) =>
-  phasesOf(selection).flatMap(({ pool, background = [] }) => [...pool, ...background]);
+  phasesOf(selection)
+    .flat()
+    .flatMap(({ pools }) => pools.flat());
 
 it("runs every project in exactly one of the two tiers, except the virtual machines", () => {
   const projects = config.test.projects.map(({ test }) => test.name);
@@ -13,8 +15,15 @@ it("runs every project in exactly one of the two tiers, except the virtual machi
 it.each([
   ["unit", ["unit"]],
   ["integration", ["integration", "program"]],
-  ["long", ["engine-long", "long-parallel", "long", "long-idle"]],
-  ["fast", ["unit", "integration", "program", "engine-long", "long-parallel", "long", "long-idle"]],
+  ["long", ["long", "engine-long", "long-parallel", "long-serial", "long-idle"]],
+  ["fast", ["unit", "integration", "program", "long", "engine-long", "long-parallel", "long-serial", "long-idle"]],
 ])("--only %s runs %j", (only, projects) => {
   expect(projectsOf({ only })).toEqual(projects);
+});
+
+it("never runs two projects on the shared cluster at the same time", () => {
+  const sharing = config.test.projects.filter(({ test }) => test.globalSetup?.startsWith("test/cluster/"));
+  const sharesCluster = ({ pools }) => sharing.some(({ test }) => pools.flat().includes(test.name));
+  const phases = [...phasesOf({ all: true }), ...phasesOf({ long: true })];
+  expect(Math.max(...phases.map((lanes) => lanes.filter(sharesCluster).length))).toBe(1);
 });

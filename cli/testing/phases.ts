@@ -3,14 +3,17 @@
 /** Projects that share one pool of workers, so that no core idles behind one slow file. */
 export type Pool = readonly string[];
 
-export interface Phase {
-  pool: Pool;
-  /**
-   * Runs at the same time with a low priority, in the time that `pool` waits for servers. Its tests must not fail
-   * from being slow.
-   */
-  background?: Pool;
+/** Pools that run one after another. */
+export interface Lane {
+  pools: readonly Pool[];
+  /** Uses only the time in which the other lanes wait for servers. Its tests must not fail from being slow. */
+  hasLowPriority?: boolean;
+  /** For a second lane with clusters: tests change the images that the state folder records. */
+  hasOwnState?: boolean;
 }
+
+/** Lanes that run at the same time. */
+export type Phase = readonly Lane[];
 
 export interface Selection {
   only?: string;
@@ -20,23 +23,34 @@ export interface Selection {
 
 /** The names of `--only` that stand for several projects. */
 const integration = ["integration", "program"];
-const busyLong = ["engine-long", "long-parallel", "long"];
-const long = [...busyLong, "long-idle"];
+const long = ["long", "engine-long", "long-parallel", "long-serial", "long-idle"];
 
-const inTurn = (...pools: Pool[]): Phase[] => pools.map((pool) => ({ pool }));
+const inTurn = (...pools: Pool[]): Phase => [{ pools }];
+const onePoolEach = (...projects: string[]): Pool[] => projects.map((project) => [project]);
 
-const standardTier = [
-  ...inTurn(["unit"]),
-  { pool: ["engine", "integration"], background: ["program"] },
-  ...inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
+const standardTier: Phase[] = [
+  inTurn(["unit"]),
+  [{ pools: [["engine", "integration"]] }, { pools: [["program"]], hasLowPriority: true }],
+  inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
 ];
-const longFiles = [{ pool: busyLong }, { pool: ["cluster-long"], background: ["long-idle"] }];
-const longTier = [...longFiles, ...inTurn(["upgrade"], ["workloads"], ["faults"], ["openstack"])];
+
+/** One cluster leaves the host idle half of the time. Projects that use the shared cluster are in the first lane. */
+function longFilesAnd(first: readonly string[], second: readonly string[]): Phase[] {
+  return [
+    inTurn(["long"]),
+    [
+      { pools: onePoolEach("cluster-long", ...first) },
+      { pools: [["engine-long", "long-parallel"], ...onePoolEach("long-serial", ...second)], hasOwnState: true },
+      { pools: [["long-idle"]], hasLowPriority: true },
+    ],
+  ];
+}
 
 export function phasesOf(selection: Selection): Phase[] {
   const { only } = selection;
   // Release 0.1.0 had these three in one project.
-  if (only === "fast") return inTurn(["unit"], integration, long);
-  if (only) return inTurn(only.split("+").flatMap((name) => ({ integration, long })[name] ?? [name]));
-  return selection.long ? longTier : [...standardTier, ...(selection.all ? longFiles : [])];
+  if (only === "fast") return [inTurn(["unit"], integration, long)];
+  if (only) return [inTurn(only.split("+").flatMap((name) => ({ integration, long })[name] ?? [name]))];
+  if (selection.long) return longFilesAnd(["faults"], ["upgrade", "workloads", "openstack"]);
+  return [...standardTier, ...(selection.all ? longFilesAnd([], []) : [])];
 }
