@@ -140,7 +140,7 @@ it("fails when it cannot read the secrets key, and leaves no folder", async () =
   const [first] = access().core;
   if (!first) throw new Error("there is no core machine");
   // Overwritten in place, because the container has this very file mounted.
-  const file = `/var/lib/docker/drover-files/marathon${secretsKeyFile}`;
+  const file = `$(docker inspect -f "{{range .Mounts}}{{println .Source}}{{end}}" marathon | grep ${secretsKeyFile})`;
   const onCore = (script: string) =>
     Promise.all(cluster.core().map(({ hostname }) => on(hostname, `sudo sh -euc '${script}'`)));
   await onCore(`cp ${file} /run/saved.key; : > ${file}`);
