@@ -12,7 +12,9 @@ import { condaProgram } from "@drover/lib/test/programs";
 import { folderOf, overSsh } from "@drover/lib/volumes/copy";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { machineAccess } from "../../cli/backup/access";
+import { resticStep } from "../../cli/backup/programs";
 import { copySavedPath, findSavedPath } from "../../cli/backup/saved-files";
+import { runStep } from "../../cli/steps/step";
 import { removeVolume } from "./support/block-volume";
 import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
@@ -73,6 +75,7 @@ async function backUp(): Promise<{ id: string; output: string }> {
 }
 
 beforeAll(async () => {
+  await runStep(resticStep);
   cluster = await LocalCluster.running();
   await cluster.frontDoor.marathon("/v2/groups", { method: "POST", body: { id: "/journal", apps: [app] } });
   await onSlave(`docker volume create -d rexray -o size=1 ${volume}`);
