@@ -5,6 +5,7 @@ import { readBuildRecord } from "../../components/build-record";
 import { npm, pulumi, run, succeeded } from "./support/cli";
 import { demoNginxFile, type Task } from "./support/local";
 import { ExistingServersCluster } from "./support/own-cluster";
+import { resetCluster } from "./support/shared-cluster";
 import { startTlsServer } from "./support/tls-server";
 import { ensure, until } from "./support/until";
 
@@ -20,6 +21,8 @@ const useLegacyIptables =
 let cluster: ExistingServersCluster;
 
 beforeAll(async () => {
+  // The shared cluster would only take CPU time, and the next file creates a new one.
+  await resetCluster();
   cluster = await ExistingServersCluster.boot(3, 2, { 4: useLegacyIptables });
   await Promise.all(cluster.hostnames.map((_, number) => cluster.machines.run(number, smallMtu)));
   await Promise.all(cluster.hostnames.map((_, number) => cluster.seedImages(number)));
