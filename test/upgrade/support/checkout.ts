@@ -215,13 +215,13 @@ interface RunOptions {
 async function exportCommit(commit: string, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   const archive = join(folder, "source.tar");
-  await exec("git", ["archive", "--output", archive, commit], { cwd: root, timeoutMs: minuteMs }).catch(
-    (error: Error) => {
-      throw new Error(
-        `cannot export release ${commit}: ${error.message}\nIn a shallow clone, run: git fetch --unshallow`,
-      );
-    },
-  );
+  // By default, the files would be writable by their group, and so would their copies in the release's images.
+  const args = ["-c", "tar.umask=022", "archive", "--output", archive, commit];
+  await exec("git", args, { cwd: root, timeoutMs: minuteMs }).catch((error: Error) => {
+    throw new Error(
+      `cannot export release ${commit}: ${error.message}\nIn a shallow clone, run: git fetch --unshallow`,
+    );
+  });
   await exec("tar", ["-xf", archive, "-C", folder], { timeoutMs: minuteMs });
   await rm(archive);
 }
