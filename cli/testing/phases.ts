@@ -26,7 +26,6 @@ const integration = ["integration", "program"];
 const long = ["long", "engine-long", "long-parallel", "long-serial", "long-idle"];
 
 const inTurn = (...pools: Pool[]): Phase => [{ pools }];
-const onePoolEach = (...projects: string[]): Pool[] => projects.map((project) => [project]);
 
 const standardTier: Phase[] = [
   inTurn(["unit"]),
@@ -34,23 +33,22 @@ const standardTier: Phase[] = [
   inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
 ];
 
-/** One cluster leaves the host idle half of the time. Projects that use the shared cluster are in the first lane. */
-function longFilesAnd(first: readonly string[], second: readonly string[]): Phase[] {
-  return [
-    inTurn(["long"]),
-    [
-      { pools: onePoolEach("cluster-long", ...first) },
-      { pools: [["engine-long", "long-parallel"], ...onePoolEach("long-serial", ...second)], hasOwnState: true },
-      { pools: [["long-idle"]], hasLowPriority: true },
-    ],
-  ];
-}
+const longFiles: Phase[] = [
+  inTurn(["long"]),
+  [
+    { pools: [["cluster-long"]] },
+    { pools: [["engine-long", "long-parallel"], ["long-serial"]], hasOwnState: true },
+    { pools: [["long-idle"]], hasLowPriority: true },
+  ],
+];
+
+// A cluster under load needs the host alone, or it loses ZooKeeper sessions and volume leases.
+const longTier = [...longFiles, inTurn(["upgrade"], ["workloads"], ["faults"], ["openstack"])];
 
 export function phasesOf(selection: Selection): Phase[] {
   const { only } = selection;
   // Release 0.1.0 had these three in one project.
   if (only === "fast") return [inTurn(["unit"], integration, long)];
   if (only) return [inTurn(only.split("+").flatMap((name) => ({ integration, long })[name] ?? [name]))];
-  if (selection.long) return longFilesAnd(["faults"], ["upgrade", "workloads", "openstack"]);
-  return [...standardTier, ...(selection.all ? longFilesAnd([], []) : [])];
+  return selection.long ? longTier : [...standardTier, ...(selection.all ? longFiles : [])];
 }
