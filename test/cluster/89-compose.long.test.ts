@@ -140,7 +140,7 @@ afterAll(async () => {
     "{{.Repository}}:{{.Tag}}",
     `docker.marathon.mesos:5000/${store}/web`,
   );
-  if (images) await docker("rmi", ...images.split("\n"));
+  if (images) await docker("rmi", ...images.trim().split("\n"));
   rmSync(folder, { recursive: true });
 });
 
