@@ -65,7 +65,7 @@ it("a broken core service image stops at the first machine, and reverting the se
       await set("images.marathon", broken);
       const { code, output } = await failingUp();
       expect(code).not.toBe(0);
-      expect(output).toMatch(/marathon on ops100 is not healthy \(`.*\/ping.*\) 30 s after its change/s);
+      expect(output).toMatch(/marathon on ops100 is not healthy \(.*:8080 was refused\) 30 s after its change/);
       expect(output).toContain(`To roll back, restore the previous value and run \`drover up ${stack}\``);
       const inspections = cluster
         .names("core")
