@@ -106,8 +106,13 @@ export async function credentialFindings(
       auth: { identity: { methods: ["application_credential"], application_credential: { id, secret } } },
     };
     const slave = await logIn({ authUrl, region, caFile, auth });
-    const { status } = await slave.call("GET", `${cinder}/volumes?limit=1`);
-    let problem = status === 200 ? undefined : `Cinder returned ${status}`;
+    // Each service's own configuration decides whether it accepts access rules.
+    const refusal = async (service: string, list: string) => {
+      const { status } = await slave.call("GET", `${list}?limit=1`);
+      return status === 200 ? undefined : `${service} returned ${status}`;
+    };
+    let problem = await refusal("Cinder", `${cinder}/volumes`);
+    problem ??= await refusal("Nova", `${slave.endpoint("compute")}/servers/detail`);
     if (!problem && createVolume) problem = await tryVolume({ owner: session, slave }, cinder, name, environment);
     if (!problem) return [{ what, ok: true, text: hasRules ? "limited to volumes" : "without access rules" }];
     const advice = hasRules ? ": if this cloud does not support access rules, pass --access-rules false" : "";

@@ -89,6 +89,7 @@ const cloud: Record<string, MockResponse> = {
     body: { application_credential: { id: "c1", secret: "s1" } },
   },
   "GET /volume/v3/p1/volumes": { body: { volumes: [] } },
+  "GET /compute/servers/detail": { body: { servers: [] } },
   "DELETE /v3/users/u1/application_credentials/c1": { status: 204 },
   "GET /network/v2.0/quotas/p1/details": {
     body: { quota: { floatingip: { used: 1, limit: 10, reserved: 0 }, security_group: { used: 7, limit: 10 } } },
@@ -263,6 +264,11 @@ it("reports missing zones, permissions and access rule support, and name conflic
     "names: left by an earlier openstack; run: openstack keypair delete drover-openstack-key",
   ]);
   expect(asked.some(({ method }) => method === "DELETE")).toBe(true);
+});
+
+it("finds that Nova alone rejects a credential with access rules", async () => {
+  const { failures } = await checked({ ...cloud, "GET /compute/servers/detail": { status: 401 } });
+  expect(failures).toEqual([expect.stringMatching(/^credential for volumes: Nova returned 401.*--access-rules false/)]);
 });
 
 it("accepts an application credential", async () => {
