@@ -174,16 +174,18 @@ export function configFetcher(name: string, core: readonly string[]): ConfigPart
   };
 }
 
-/** Delays the boot script until the cloud has delivered the keys. It may reboot, which would interrupt the delivery. */
-export const awaitFetchKeys: ConfigPart = {
-  name: "await-keys",
-  files: [
-    {
-      path: `${unitPath(bootUnitName)}.d/keys.conf`,
-      content: `[Service]\nExecStartPre=/bin/sh -c 'until [ -s ${clientFolder}/key ]; do sleep 0.5; done'\n`,
-    },
-  ],
-};
+/**
+ * Delays the boot script until the cloud has delivered the keys. It may reboot, which would interrupt the delivery.
+ * @param agent the unit that delivers them. After an early reboot it would wait for the boot script.
+ */
+export function awaitFetchKeys(agent: string): ConfigPart {
+  const hasKeys = `[ -s ${clientFolder}/key ]`;
+  const content = `[Service]
+ExecStartPre=-/bin/sh -c '${hasKeys} || systemctl start --no-block --job-mode=ignore-dependencies ${agent}'
+ExecStartPre=/bin/sh -c 'until ${hasKeys}; do sleep 0.5; done'
+`;
+  return { name: "await-keys", files: [{ path: `${unitPath(bootUnitName)}.d/keys.conf`, content }] };
+}
 
 /** The name under which a scale set's configuration is published. No machine has a name with an underscore. */
 export const poolConfigName = (pool: string): string => `pool_${pool}`;

@@ -101,7 +101,7 @@ describe("a new member of a scale set", () => {
   const partsOf = (built: Built, machine: string, ...names: string[]) =>
     names.map((name) => machineParts(built, machine).get(name) as ConfigPart);
 
-  it("waits for the extension's keys, and then fetches its configuration from a core machine", async () => {
+  it("waits for the extension's keys, also across a reboot, and then fetches its configuration from a core machine", async () => {
     const built = await build("azure-test", {
       ...shipped("azure-test"),
       "drover:network": { subnet: machines.subnet },
@@ -135,6 +135,16 @@ describe("a new member of a scale set", () => {
     const bootState = () => machines.run(member, "systemctl show --value -p SubState drover-boot");
     await until("the boot script to wait", 240, async () => (await bootState()) === "start-pre" || undefined);
     expect(await machines.run(core, `ls ${reportsFolder}`)).toBe("");
+
+    // Debian starts the guest agent after the target that the boot script holds up at any later boot.
+    const unit =
+      "[Unit]\nAfter=multi-user.target\n[Service]\nExecStart=sleep 900\n[Install]\nWantedBy=multi-user.target";
+    await machines.run(
+      member,
+      `echo '${unit}' >/etc/systemd/system/walinuxagent.service; systemctl enable walinuxagent`,
+    );
+    await docker("restart", machines.name(member));
+    await until("the guest agent", 60, () => machines.run(member, "systemctl is-active walinuxagent"));
 
     await machines.run(member, atob(profile.extensionProfile.extensions[0].protectedSettings.script));
     const report = () => machines.run(core, `cat ${reportsFolder}/m${member}`);

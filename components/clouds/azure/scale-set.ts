@@ -104,7 +104,7 @@ function scaleSetArgs(
   const { sku, zones, virtualMachineProfile } = hardware;
   // The first machines are the last to be removed, so most resizes of the core leave the model as it is.
   const core = environment.core.slice(0, 3).map(({ address }) => address);
-  const parts = [awaitFetchKeys, configFetcher(poolConfigName(pool.name), core)];
+  const parts = [awaitFetchKeys("walinuxagent.service"), configFetcher(poolConfigName(pool.name), core)];
   const bootstrap = userData.of(placeholders.hostname, { ...guestAgent, parts });
   const customData = pulumi
     .all([earlier, bootstrap])

@@ -115,6 +115,7 @@ write_files:
   - path: /etc/systemd/system/drover-boot.service.d/keys.conf
     content: |
       [Service]
+      ExecStartPre=-/bin/sh -c '[ -s /etc/drover/fetch-config/key ] || systemctl start --no-block --job-mode=ignore-dependencies walinuxagent.service'
       ExecStartPre=/bin/sh -c 'until [ -s /etc/drover/fetch-config/key ]; do sleep 0.5; done'
     permissions: "0644"
   - path: /usr/local/sbin/drover-fetch-config
