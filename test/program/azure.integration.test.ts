@@ -369,3 +369,8 @@ it("a region without zones gets an availability set, and machines no zone", asyn
   }
   expect(one(built, "compute:VirtualMachineScaleSet", "pool-slave").platformFaultDomainCount).toBe(5);
 }, 120_000);
+
+it("rejects a pool whose members' names would be too long for Azure", async () => {
+  const config = { ...shipped("azure-test"), "drover:pools": { ["a".repeat(41)]: { number: 1, first: 50 } } };
+  await expect(build("azure-test", config)).rejects.toThrow(/a_1 has 66 characters and Azure allows 64/);
+});

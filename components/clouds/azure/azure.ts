@@ -168,14 +168,17 @@ function check(environment: Environment): void {
     subnet.prefix > longestPrefix || slaves.length <= slaveAddressCount(subnet),
     `drover:network.subnet: ${subnet.cidr} is too small: slaves have half of it, ${slaveAddressCount(subnet)} addresses, but need ${slaves.length}`,
   );
-  for (const { hostname } of core) {
-    const name = resourceName(environment, hostname);
+  const checkName = (setting: string, machine: string) => {
+    const name = resourceName(environment, machine);
     problems.unless(
       name.length <= nameLimit,
-      `drover:core.${hostname}: ${name} has ${name.length} characters and Azure allows ${nameLimit}`,
+      `drover:${setting}: ${name} has ${name.length} characters and Azure allows ${nameLimit}`,
     );
-  }
+  };
+  for (const { hostname } of core) checkName(`core.${hostname}`, hostname);
   for (const pool of pools) {
+    // A member's name is its scale set's with its instance id.
+    checkName(`pools.${pool.name}`, `pool-${pool.name}_${pool.slaves.length}`);
     problems.unless(
       /^[a-z][a-z0-9-]{0,40}$/.test(pool.name),
       `drover:pools.${pool.name}: on Azure, a pool's name must start with a letter and have at most 41 characters`,

@@ -173,7 +173,7 @@ export function configHandlers(routes: CoreRoutes): {
     const environment = environmentOf(operation);
     const configuration = configurationOf(parts, environment, olds);
     if (hasEarlierModel) {
-      const advice = "To change that, set a newer version of the machine image, which replaces all members";
+      const advice = "To change that, set a newer machine image with Debian 13, which replaces all members";
       progress(`new members of the pool ${pool} run Drover 0.2.0 until the next update. ${advice}`, "warning");
     }
     // Also the members that a new model replaces, because Azure keeps them without an error when it lacks quota.
