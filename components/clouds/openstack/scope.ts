@@ -11,8 +11,11 @@ export interface Scope {
   opts: pulumi.CustomResourceOptions;
 }
 
-/** The provider allows ten minutes. Cinder may have to convert an image, or overwrite a volume that is deleted. */
-export const volumeTimeouts = { customTimeouts: { create: "1h", delete: "10h" } };
+/**
+ * The provider allows ten minutes. Cinder may have to convert an image, or overwrite a volume that is deleted. The provider
+ * also waits this long for a deletion that Cinder has given up, so a slower one is left to the next command.
+ */
+export const volumeTimeouts = { customTimeouts: { create: "1h", delete: "1h" } };
 
 /** Neutron and Octavia take tags as plain strings. */
 export function tagsOfStack(environment: Environment, part: string): string[] {
