@@ -12,6 +12,8 @@ export interface ReportedVolume {
   sizeGb: number;
   fs: string;
   encrypted: boolean;
+  /** The cloud may attach it only to slaves in this zone. */
+  zone?: string;
   /** ISO 8601. */
   createdAt?: string;
   /** The slave that holds the write lease, and since when (ISO 8601). */

@@ -334,7 +334,7 @@ export const effects: Readonly<Record<string, Effect>> = {
   ...all("openstack", ["zones", "volumeType"], fixed),
   "openstack.volumeZones": cloud,
   ...all("openstack", ["image", "bootVolumeGb", "createBootVolumes"], newMachines),
-  "openstack.accessRules": { slave: restart("volumes") },
+  ...all("openstack", ["accessRules", "crossZoneAttach"], { slave: restart("volumes") }),
   "openstack.loadBalancer": { core: startOrStop("keepalived") },
   ...all("policy", ["previewFirst", "levels", "maximumSlaves", "maximumRemovedShare", "confirmRemoval"], none),
   ...all("policy", ["deleteData", "monthlyBudget", "prices", "openPorts", "dockerSocket", "privileged"], none),

@@ -6,7 +6,6 @@ import { renderFindings } from "../terminal/format";
 import { say } from "../terminal/progress";
 import { cleanUp } from "../verify/clean-up";
 import { SmokeTest } from "../verify/smoke-test";
-import { volumeKinds } from "../verify/test-app";
 
 export function addVerify(drover: Command): void {
   drover
@@ -45,7 +44,7 @@ export async function verify(environment: string, { json = false }: { json?: boo
   await withCluster(environment, async (cluster) => {
     say(`${environment}: removing leftovers of an earlier run`);
     await cleanUp(cluster);
-    const test = new SmokeTest(cluster, volumeKinds(stackEnvironment(environment)), say);
+    const test = new SmokeTest(cluster, stackEnvironment(environment), say);
     if (await step("app", () => test.deploy())) {
       await step("by name", () => test.byName());
       await step("by port", () => test.byPort());

@@ -4,11 +4,13 @@ import { retry } from "@drover/lib/poll";
 import { execOn } from "@drover/lib/ssh/connection";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import { awaitApp } from "../../operations/workloads/await-app";
+import { cloudFacts } from "../../stacks/clouds";
+import type { Environment } from "../../stacks/environment";
 import type { RunningCluster } from "../cluster/cluster";
 import { slaveLogins } from "../cluster/slave";
 import { sshTarget } from "../cluster/ssh-targets";
 import { allJobs, runJob } from "../jobs/jobs";
-import { appIdWith, firstTaskPath, testApp, testName, type VolumeKind } from "./test-app";
+import { appIdWith, firstTaskPath, testApp, testName, type VolumeKind, volumeKinds } from "./test-app";
 
 /** A cloud may take five minutes to detach the app's disk, and as long to attach it. */
 const appTimeoutSeconds = 600;
@@ -22,13 +24,16 @@ const retryFor = <T>(timeoutMs: number, work: () => Promise<T>): Promise<T> =>
 
 /** The steps of `drover verify`, in order. Each returns what it observed. */
 export class SmokeTest {
+  private readonly volumes: readonly VolumeKind[];
   private app: App | undefined;
 
   constructor(
     private readonly cluster: RunningCluster,
-    private readonly volumes: readonly VolumeKind[],
+    private readonly environment: Environment,
     private readonly progress: (line: string) => void,
-  ) {}
+  ) {
+    this.volumes = volumeKinds(environment);
+  }
 
   /** The id of the app's only task. */
   private get task(): string {
@@ -96,10 +101,21 @@ export class SmokeTest {
     return `port ${port} responds on ${slaves.length === 1 ? "the slave" : `all ${slaves.length} slaves`}`;
   }
 
+  /** The new task must start where its block volume can follow. */
+  private async replaceTask(): Promise<void> {
+    const [{ marathon }, id] = [this.cluster, appIdWith(this.volumes)];
+    const slave = this.environment.slaves.find(({ address }) => address === this.app?.tasks?.[0]?.host);
+    if (slave && cloudFacts(this.environment).volumes.staysInZone) {
+      await marathon.putApp(id, { constraints: [["zone", "CLUSTER", slave.zone]] }, { replace: false });
+    } else {
+      await marathon.restartApp(id);
+    }
+  }
+
   async keepData(): Promise<string> {
     const { volumes } = this;
     const first = this.task;
-    await this.cluster.marathon.restartApp(appIdWith(this.volumes));
+    await this.replaceTask();
     const host = await this.awaitApp();
     for (const volume of volumes) {
       const found = await retryFor(routeTimeoutMs, () => this.page(firstTaskPath(volume)));

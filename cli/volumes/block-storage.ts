@@ -154,7 +154,7 @@ export class BlockStorage {
     const rank = ({ hostname }: ListedSlave): number =>
       tried.includes(hostname) ? 2 : hostname === this.recent ? 0 : 1;
     try {
-      return slaveFor({ slaves: slaves.toSorted((a, b) => rank(a) - rank(b)) }, found);
+      return slaveFor({ slaves: slaves.toSorted((a, b) => rank(a) - rank(b)) }, { holder: found?.holder });
     } catch (error) {
       throw new Error(`cannot reach the volume ${volume}: ${(error as Error).message}. See \`drover status\``);
     }

@@ -10,6 +10,7 @@ export interface ListedSlave {
   hostname: string;
   address: string;
   agentId: string;
+  zone?: string;
 }
 
 /** SSH access to a cluster's machines. */

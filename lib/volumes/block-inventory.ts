@@ -35,11 +35,14 @@ export interface Inventory {
 
 async function listSlaves(link: ClusterLink, core: readonly SshTarget[]): Promise<ListedSlave[]> {
   const agents = await new MesosOperator(link.dial, core).registeredAgents();
-  return agents.map(({ id, address, attributes }) => ({
-    agentId: id,
-    address,
-    hostname: attributes.find(({ name }) => name === "machine")?.text?.value ?? address,
-  }));
+  return agents.map(({ id, address, attributes }) => {
+    const attribute = (wanted: string) => {
+      const found = attributes.find(({ name }) => name === wanted);
+      // Mesos parses a zone such as "1" as a number.
+      return found?.text?.value ?? found?.scalar?.value.toString();
+    };
+    return { agentId: id, address, hostname: attribute("machine") ?? address, zone: attribute("zone") };
+  });
 }
 
 async function readReport(link: ClusterLink, { address, hostname }: ListedSlave): Promise<VolumeReport> {
@@ -93,12 +96,17 @@ export async function readInventory(access: MachineAccess): Promise<Inventory> {
 }
 
 /**
- * The slave that can work on a volume: the holder of its lease, or any slave if it is detached.
+ * The slave that can work on a volume: the holder of its lease, or any slave if it is detached, preferably in its zone.
  * @throws Error when the holder is not registered
  */
-export function slaveFor({ slaves }: Pick<Inventory, "slaves">, volume?: ReportedVolume): ListedSlave {
+export function slaveFor(
+  { slaves }: Pick<Inventory, "slaves">,
+  volume?: Pick<ReportedVolume, "holder" | "zone">,
+): ListedSlave {
   const holder = volume?.holder?.slave;
-  const slave = slaves.find(({ hostname }) => holder === undefined || hostname.toLowerCase() === holder.toLowerCase());
+  const slave = holder
+    ? slaves.find(({ hostname }) => hostname.toLowerCase() === holder.toLowerCase())
+    : (slaves.find(({ zone }) => zone && zone === volume?.zone) ?? slaves[0]);
   if (!slave) throw new Error(`it is attached to ${holder}, which is not registered with Mesos`);
   return slave;
 }

@@ -16,9 +16,17 @@ async function report(backend: Backend, leases: Leases): Promise<VolumeReport> {
     probeSharedVolume(),
   ]);
   return {
-    volumes: volumes.map(({ name, sizeGb, fs, encrypted, createdAt }) => {
+    volumes: volumes.map(({ name, sizeGb, fs, encrypted, zone, createdAt }) => {
       const holder = holders.get(name);
-      return { name, sizeGb, fs, encrypted, createdAt, holder: holder && { slave: holder.slave, since: holder.since } };
+      return {
+        name,
+        sizeGb,
+        fs,
+        encrypted,
+        zone,
+        createdAt,
+        holder: holder && { slave: holder.slave, since: holder.since },
+      };
     }),
     snapshots,
     shared,

@@ -42,7 +42,14 @@ export interface Settings {
   /** Backend loop: the shared folder. */
   loopFolder: string;
   /** Backend cinder. */
-  cinder: { authUrl?: string; region?: string; credentialId?: string; credentialSecret?: string; defaultType?: string };
+  cinder: {
+    authUrl?: string;
+    region?: string;
+    credentialId?: string;
+    credentialSecret?: string;
+    defaultType?: string;
+    zone?: string;
+  };
   /** Backend azuredisk. */
   azure: { clientId?: string; managementUrl: string };
 }
@@ -73,6 +80,7 @@ const FLAGS = {
   cinder_region: textFlag(),
   /** The default volume type. Without it the cloud chooses, and may not encrypt. */
   cinder_default_type: textFlag(),
+  cinder_zone: textFlag(),
   cinder_credential_id: textFlag(),
   /** `file:///…`, so that the secret is in no process list. */
   cinder_credential_secret: textFlag(),
@@ -103,6 +111,7 @@ export function readSettings(environment: Record<string, string | undefined>): S
       authUrl: values.cinder_auth_url,
       region: values.cinder_region,
       defaultType: values.cinder_default_type,
+      zone: values.cinder_zone,
       credentialId: values.cinder_credential_id,
       credentialSecret: values.cinder_credential_secret,
     },

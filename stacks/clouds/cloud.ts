@@ -27,6 +27,10 @@ export interface VolumeFacts {
   options: readonly string[];
   /** The type of a volume that is declared without one; undefined where the cloud chooses. */
   defaultType(zone: string | undefined): string | undefined;
+  /** A volume that a task creates can be attached only in its first slave's zone. */
+  staysInZone?: boolean;
+  /** The cloud deletes no volume that has a snapshot. */
+  snapshotsPreventDeletion?: true;
   /** Undefined if the cloud can create the volume. */
   problem(volume: WantedVolume): VolumeProblem | undefined;
 }

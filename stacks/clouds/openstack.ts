@@ -20,6 +20,8 @@ export const openstack = z.strictObject({
   zones: zones.default([]),
   /** The zones that Cinder has too. Default: `zones`. */
   volumeZones: zones.optional(),
+  /** Nova's `cross_az_attach`. If it is false, each slave creates volumes in its own zone. Default: true. */
+  crossZoneAttach: z.boolean("true or false").optional(),
   /** Network for floating addresses. */
   externalNetwork: plainWord,
   /** Name of a Debian 13 or 12 image. */
@@ -31,7 +33,7 @@ export const openstack = z.strictObject({
   /** Type of all volumes. Choose one that encrypts. Default: the cloud's. */
   volumeType: plainWord.optional(),
   /**
-   * Restrict the slaves' credential with access rules. Turn it off only if Cinder rejects them; see
+   * Restrict the slaves' credential with access rules. Turn it off only if Cinder or Nova rejects them; see
    * `policy.credentialWithoutRules`.
    */
   accessRules: z.boolean("true or false").default(true),
@@ -92,6 +94,8 @@ export function openStackFacts(settings: Partial<OpenStackSettings> = {}): Cloud
         `--mount=type=bind,src=${loginFolder},dst=${loginFolder},readonly`,
       ],
       defaultType: () => settings.volumeType,
+      staysInZone: settings.crossZoneAttach === false,
+      snapshotsPreventDeletion: true,
       problem: (volume) => zoneProblem(volume, volumeZones(settings)),
     },
   };

@@ -315,3 +315,26 @@ it("retries throttled requests, and sets Docker's MTU on every machine that runs
   const without = [...instances(built)].filter(([name]) => !configText(built, name).includes("drover-docker-mtu"));
   expect(without.map(([name]) => name)).toEqual(["bastion"]);
 });
+
+describe("a cloud that attaches volumes only within a zone", () => {
+  const withSettings = (settings: object) => {
+    const config = shipped("openstack");
+    return build("openstack", {
+      ...config,
+      "drover:openstack": { ...Object(config["drover:openstack"]), ...settings },
+    });
+  };
+
+  it("has each slave create volumes in its own zone", async () => {
+    expect(configText(await withSettings({ crossZoneAttach: false }), "slave-001")).toContain(
+      "VOLUMES_CINDER_ZONE=az2",
+    );
+    expect(configText(await withSettings({}), "slave-001")).not.toContain("VOLUMES_CINDER_ZONE");
+  });
+
+  it.each([{ zones: [] }, { volumeZones: ["az1"] }])("rejects %j", async (zones) => {
+    await expect(withSettings({ crossZoneAttach: false, ...zones })).rejects.toThrow(
+      "drover:openstack.crossZoneAttach",
+    );
+  });
+});

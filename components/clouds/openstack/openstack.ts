@@ -10,7 +10,7 @@ import { Provider } from "@pulumi/openstack/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { generationsAt } from "../../../operations/rotation/steps";
 import { childName } from "../../../plugins/drover/sdk/names";
-import { cinderFiles, serverGroups, usesPlugin3 } from "../../../stacks/clouds/openstack";
+import { cinderFiles, serverGroups, usesPlugin3, volumeZones } from "../../../stacks/clouds/openstack";
 import type { Environment } from "../../../stacks/environment";
 import { invalidSetting } from "../../../stacks/invalid-setting";
 import { dockerMtu } from "../../../templates/cloud-init/docker-mtu";
@@ -123,7 +123,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const order = rollingUpdate(this.environment, { parent: this });
     const after = [this.network.router, ...this.pullAfter, ...this.blockVolumes, order];
     const instances: compute.Instance[] = [];
-    const added = this.slaveParts();
+    const partsIn = this.slaveParts();
     const machines = this.environment.pools.flatMap((pool) =>
       serverGroups(pool.slaves).flatMap((slaves, i) => {
         // Soft, so that slaves share hypervisors when there are too few.
@@ -133,7 +133,7 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
           const before = instances.at(-slavesAtOnce);
           const instance = slaveMachine(this.scope, base, pool, planned, userData, before ? [...after, before] : after);
           instances.push(instance);
-          return { ...planned, added, instance: instance.id };
+          return { ...planned, added: partsIn(planned.zone), instance: instance.id };
         });
       }),
     );
@@ -141,8 +141,8 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
   }
 
   /** Configures a slave's volume driver, MTU and name resolution. */
-  private slaveParts(): CloudParts {
-    const { caFile, volumeType } = this.scope.settings;
+  private slaveParts(): (zone: string) => CloudParts {
+    const { caFile, volumeType, crossZoneAttach = true } = this.scope.settings;
     const authority = caFile ? [{ path: cinderFiles.authority, content: readFileSync(caFile, "utf8") }] : [];
     const { id, secret } = this.volumeCredential;
     const cinder = pulumi.secret({ [cinderFiles.credentialId]: id, [cinderFiles.credentialSecret]: secret }).apply(
@@ -157,7 +157,10 @@ export class OpenStackCloud extends pulumi.ComponentResource implements Cloud {
     const volumesEnv = login.apply(({ serviceCatalogs, region }) =>
       cinderEnv(keystoneUrl(serviceCatalogs, region), { region, volumeType }, authority.length > 0),
     );
-    return { parts: [dockerMtu, bypassResolved, cinder], volumesEnv };
+    return (zone) => ({
+      parts: [dockerMtu, bypassResolved, cinder],
+      volumesEnv: crossZoneAttach ? volumesEnv : volumesEnv.apply((env) => ({ ...env, VOLUMES_CINDER_ZONE: zone })),
+    });
   }
 
   /** What all machines share. The first call creates the key pair. */
@@ -195,7 +198,12 @@ function check(environment: Environment): void {
     registry !== undefined,
     invalidSetting("registry", undefined, "OpenStack provides no registry for Drover's images"),
   );
-  const { caFile, createBootVolumes, bootVolumeGb } = settings;
+  const { caFile, createBootVolumes, bootVolumeGb, crossZoneAttach = true, zones } = settings;
+  problems.unless(
+    crossZoneAttach ||
+      environment.slaves.every(({ zone }) => zones.includes(zone) && volumeZones(settings).includes(zone)),
+    invalidSetting("openstack.crossZoneAttach", false, "each slave's zone must be in openstack.zones and volumeZones"),
+  );
   problems.unless(
     !createBootVolumes || bootVolumeGb !== undefined,
     invalidSetting("openstack.bootVolumeGb", undefined, "openstack.createBootVolumes needs the volumes' size"),

@@ -32,6 +32,7 @@ export interface CloudVolume {
   /** Undefined for a new volume, and for one that only earlier releases have mounted. */
   formatted?: FormatRecord;
   type?: string;
+  zone?: string;
   encrypted: boolean;
   /** ISO 8601. */
   createdAt?: string;

@@ -78,6 +78,7 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     cluster,
     server,
     defaultType: cinder.defaultType,
+    zone: cinder.zone,
     deviceOf: (id) => diskBySerial(id),
     // The hypervisor announces the new size of a virtio disk (/dev/vd*); a SCSI disk needs a rescan.
     rescan: async (device) => device.startsWith("/dev/sd") && rescan(device),

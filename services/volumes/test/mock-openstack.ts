@@ -6,6 +6,7 @@ interface Volume {
   status: string;
   size: number;
   volume_type: string;
+  availability_zone: string;
   encrypted: boolean;
   created_at: string;
   metadata: Record<string, string>;
@@ -148,12 +149,16 @@ export class MockOpenStack {
     const id = `0a1b2c3d-0000-4000-8000-${String(++this.made).padStart(12, "0")}`;
     const type = String(asked.volume_type ?? "plain");
     if (type === "none") return refusal(404, "Volume type with name none could not be found.");
+    const source = this.volumes.get(this.snapshots.get(String(asked.snapshot_id))?.volume_id ?? "");
+    const zone = String(asked.availability_zone ?? source?.availability_zone ?? "nova");
+    if (source && zone !== source.availability_zone) return refusal(400, "must be in the snapshot's zone");
     const volume: Volume = {
       id,
       name: String(asked.name),
       status: "creating",
       size: Number(asked.size),
       volume_type: type,
+      availability_zone: zone,
       encrypted: type === "luks",
       created_at: "2026-01-01T00:00:00.000000",
       metadata: asked.metadata as Record<string, string>,

@@ -301,6 +301,7 @@ function toVolume(disk: Disk): CloudVolume {
     fs,
     formatted: parseFormatRecord(tags?.[formattedTag], fs),
     type: sku?.name,
+    zone: disk.zones?.[0],
     encrypted: true,
     createdAt: timeCreated?.toISOString(),
     attachedTo: holder ? [holder] : [],

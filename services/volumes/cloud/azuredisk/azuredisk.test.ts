@@ -90,7 +90,7 @@ it.each([
   ["in no zone when its type is zone-redundant", "2", "Premium_ZRS", "Premium_ZRS", undefined],
   ["locally redundant in a region without zones", "", undefined, "StandardSSD_LRS", undefined],
 ])("a disk is %s", async (_what, zone, type, name, zones) => {
-  await on(virtualMachine, "test", zone).create({ ...spec, type });
+  expect((await on(virtualMachine, "test", zone).create({ ...spec, type })).zone).toBe(zones?.[0]);
   const body = cloud.http.requests.find(({ method }) => method === "PUT")?.body as Record<string, unknown>;
   expect([body.sku, body.zones]).toEqual([{ name }, zones]);
 });

@@ -23,6 +23,7 @@ const volumeShape = z.object({
   status: z.string(),
   size: z.number(),
   volume_type: z.string().nullish(),
+  availability_zone: z.string().nullish(),
   encrypted: z.boolean().default(false),
   created_at: z.string().nullish(),
   metadata: z.record(z.string(), z.string()).default({}),
@@ -51,6 +52,8 @@ export interface CinderArgs {
   server: string;
   /** The type of a volume that specifies none. Default: the cloud's. */
   defaultType?: string;
+  /** The zone of new volumes. Default: Cinder's. */
+  zone?: string;
   /** A volume's block device on this machine, or undefined until it appears. */
   deviceOf: (volumeId: string) => Promise<string | undefined>;
   /** Makes the kernel read a device's size again. */
@@ -86,8 +89,9 @@ export class CinderBackend implements Backend {
         volume: {
           name,
           size: spec.sizeGb,
-          // Cinder may reject a copy whose type differs from its snapshot's.
+          // Cinder may reject a copy whose type or zone differs from its snapshot's.
           volume_type: spec.type ?? (spec.snapshot ? undefined : this.args.defaultType),
+          availability_zone: spec.snapshot ? undefined : this.args.zone,
           metadata: volumeTags(this.args.cluster, spec.fs),
           snapshot_id: spec.snapshot && (await this.snapshotId(name, spec.snapshot)),
         },
@@ -341,7 +345,8 @@ function utc(time: string | null | undefined): string | undefined {
   return time ? `${time.replace(/Z?$/, "")}Z` : undefined;
 }
 
-function toVolume({ id, name, size, volume_type, encrypted, created_at, metadata, attachments }: Shape): CloudVolume {
+function toVolume(shape: Shape): CloudVolume {
+  const { id, name, size, volume_type, availability_zone, encrypted, created_at, metadata, attachments } = shape;
   const fs = fileSystems.find((known) => known === metadata[fsTag]) ?? "ext4";
   return {
     id,
@@ -350,6 +355,7 @@ function toVolume({ id, name, size, volume_type, encrypted, created_at, metadata
     fs,
     formatted: parseFormatRecord(metadata[formattedTag], fs),
     type: volume_type ?? undefined,
+    zone: availability_zone ?? undefined,
     encrypted,
     createdAt: utc(created_at),
     attachedTo: attachments.map(({ server_id }) => server_id),

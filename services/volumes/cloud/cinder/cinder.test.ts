@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { MockOpenStack } from "../../test/mock-openstack";
 import type { VolumeSpec } from "../backend";
 import { CloudHttp, defaultTimings } from "../http-call";
-import { CinderBackend } from "./cinder-backend";
+import { type CinderArgs, CinderBackend } from "./cinder-backend";
 import { diskBySerial } from "./disk-by-serial";
 import { Keystone } from "./keystone";
 import { ownServerId } from "./own-server";
@@ -13,6 +13,7 @@ import { ownServerId } from "./own-server";
 vi.mock("node:timers/promises", () => import("@drover/lib/test/instant-delay"));
 
 let cloud: MockOpenStack;
+let args: CinderArgs;
 let backend: CinderBackend;
 const spec: VolumeSpec = { name: "pgdata", sizeGb: 5, fs: "xfs", encrypted: false };
 const leaseHeld = () => {};
@@ -24,7 +25,8 @@ beforeEach(async () => {
   const credential = { credentialId: "id", credentialSecret: "hush", region: "one" };
   const keystone = new Keystone(http, { authUrl: `${cloud.http.url}/v3`, ...credential });
   const deviceOf = async (id: string) => `/dev/disk/by-id/virtio-${id.slice(0, 20)}`;
-  backend = new CinderBackend({ http, keystone, cluster: "test", server: "server-b", deviceOf, defaultType: "usual" });
+  args = { http, keystone, cluster: "test", server: "server-b", deviceOf, defaultType: "usual" };
+  backend = new CinderBackend(args);
 });
 afterEach(() => cloud.http.close());
 
@@ -237,7 +239,7 @@ it("finds a disk by its serial number, in udev's links or in sysfs", async () =>
   }
 });
 
-it("reads the server id from the firmware when there is no metadata service", async () => {
+it("reads the server id from the firmware when Nova wrote it, or when there is no metadata service", async () => {
   const root = mkdtempSync(join(tmpdir(), "firmware-"));
   const http = new CloudHttp("slave-000", { responseTimeoutMs: 3_000, changeTimeoutMs: 5_000, firstPauseMs: 1 });
   const ask = () => ownServerId(http, `${cloud.http.url}/v3/auth/tokens`, root);
@@ -250,6 +252,16 @@ it("reads the server id from the firmware when there is no metadata service", as
     writeFileSync(join(root, "sys/class/dmi/id/product_uuid"), "6B29FC40-CA47-4067-B31D-00DD010662DA\n");
     cloud.http.fault(/^GET/, { status: 404 });
     expect(await ask()).toBe("6b29fc40-ca47-4067-b31d-00dd010662da");
+
+    // A bare-metal server's firmware has an id of its own.
+    writeFileSync(join(root, "sys/class/dmi/id/product_name"), "PowerEdge R640\n");
+    cloud.http.fault(/^GET/, { status: 200, body: { uuid: "from-metadata" } });
+    expect(await ask()).toBe("from-metadata");
+
+    writeFileSync(join(root, "sys/class/dmi/id/product_name"), "OpenStack Nova\n");
+    const requests = cloud.http.count(/^GET/);
+    expect(await ask()).toBe("6b29fc40-ca47-4067-b31d-00dd010662da");
+    expect(cloud.http.count(/^GET/)).toBe(requests);
   } finally {
     rmSync(root, { recursive: true });
   }
@@ -258,4 +270,13 @@ it("reads the server id from the firmware when there is no metadata service", as
 it("uses the environment's volume type by default", async () => {
   expect((await backend.create(spec)).type).toBe("usual");
   expect((await backend.create({ ...spec, name: "other", type: "fast" })).type).toBe("fast");
+});
+
+it("creates a volume in the slave's zone if it has one, but a copy in its snapshot's", async () => {
+  const original = await backend.create(spec);
+  expect(original.zone).toBe("nova");
+  const zonal = new CinderBackend({ ...args, zone: "az2" });
+  expect((await zonal.create({ ...spec, name: "other" })).zone).toBe("az2");
+  await zonal.snapshot(original, "monday");
+  expect((await zonal.create({ ...spec, name: "copy", snapshot: "monday" })).zone).toBe("nova");
 });
