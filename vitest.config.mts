@@ -20,6 +20,7 @@ const mostlyIdle = "services/edge/connections.long.test.ts";
 /** The Pulumi program with the SDK's mocks. These files start no servers. */
 const program = `test/program/${integration}`;
 const longBrowser = `services/console/${long}`;
+const openStackGuests = "test/openstack/guests.test.ts";
 const longEngine = `test/engine/${long}`;
 
 /** Long files with servers, networks and names of their own, which mostly wait for machines to boot. */
@@ -142,8 +143,11 @@ export default defineConfig({
       serial("vm", 7200, { include: ["test/vm/**/*.test.ts"], env: { DROVER_TEST_FULL_SIZE: "yes" } }),
       serial("openstack", 300, {
         include: ["test/openstack/**/*.test.ts"],
+        exclude: [openStackGuests],
         globalSetup: "test/openstack/support/control-plane.ts",
       }),
+      // Like `vm`, it needs the host alone. It replaces the control plane of `openstack`, which sorts before it.
+      serial("openstack-guests", 7200, { include: [openStackGuests] }),
     ],
   },
 });

@@ -1,20 +1,18 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { findOpenStackCredentials } from "../../cli/init/openstack/credentials";
 import { ports, securityRules } from "../../cli/init/openstack/needs";
 import { logIn } from "../../cli/init/openstack/session";
 import { withoutMachine } from "../../cli/pulumi/recovery";
 import { type State, withoutResources } from "../../cli/pulumi/state";
-import { cloudPlugin, pluginBinary } from "../../cli/steps/cloud-plugin";
-import { runStep } from "../../cli/steps/step";
 import { volumeCredentialName } from "../../components/clouds/openstack/volume-access";
-import { cloudFacts } from "../../stacks/clouds";
 import { ensure, until } from "../cluster/support/until";
 import { type Config, environmentFrom, shipped } from "../engine/support/environment";
 import { testProject } from "../engine/support/test-project";
 import { account, asOperator } from "./support/control-plane";
 import { type Item, inventory } from "./support/inventory";
+import { pluginOrSkip } from "./support/plugin";
 
 const owner = { ...account, OS_USERNAME: "life", OS_PROJECT_NAME: "life", OS_DOMAIN_NAME: "Default" };
 const production = shipped("openstack");
@@ -35,14 +33,9 @@ const named = (items: Item[]) => items.flatMap(({ name }) => name || []);
 
 /** Each test builds on the previous one. No machine boots, so the Docker and Drover providers are mocks. */
 describe("the whole program with Pulumi's OpenStack plugin", { timeout: 900_000 }, async () => {
-  const [step, { plugin }] = [cloudPlugin(environment), cloudFacts(environment)];
-  if (!step || !plugin) throw new Error("OpenStack names no plugin");
-  const problem = await runStep(step).catch((error: Error) => error.message);
-  if (problem) console.warn(`A cluster's life is skipped: there is no ${pluginBinary(plugin)}. ${problem}`);
-  beforeEach(({ skip }) => skip(Boolean(problem), "Pulumi's plugin cannot be had"));
-
+  const plugin = await pluginOrSkip(environment);
   const project = await testProject("life", config);
-  project.usePlugin(pluginBinary(plugin), owner);
+  if (plugin) project.usePlugin(plugin, owner);
   const atFirst = await inventory(owner);
 
   /** Runs Pulumi, and returns the resources that were added and removed. */

@@ -56,7 +56,7 @@ export const owner = "admin";
 /** Machines on a network of their own, from the real machine image, booted by the real cloud-init. */
 export class Machines {
   readonly subnet: string;
-  private readonly network: string;
+  readonly network: string;
   private readonly label: string;
   private readonly folder = mkdtempSync(join(tmpdir(), "drover-machines-"));
   private readonly key = generateKeyPair();

@@ -1,5 +1,5 @@
 # Debian 12's OpenStack services (Zed), with their database and queue. The test configures and starts them.
-FROM debian:bookworm-slim
+FROM debian:bookworm-slim AS apis
 ENV DEBIAN_FRONTEND=noninteractive
 RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d \
  && apt-get update -q \
@@ -17,3 +17,14 @@ COPY without_hardware.egg-info /usr/lib/python3/dist-packages/without_hardware.e
 # Octavia signs a certificate for every load balancer.
 RUN openssl req -x509 -newkey rsa:2048 -nodes -days 36500 -subj /CN=octavia -keyout /etc/ssl/octavia.key -out /etc/ssl/octavia.pem
 CMD ["sleep", "infinity"]
+
+# Adds what a hypervisor and a network node need.
+FROM apis AS hypervisor
+RUN apt-get update -q \
+ && apt-get install -qy --no-install-recommends conntrack dnsmasq-base dnsmasq-utils genisoimage iproute2 ipset iptables \
+      iputils-arping ipxe-qemu kmod libvirt-daemon libvirt-daemon-driver-qemu python3-libvirt qemu-system-x86 \
+ && apt-get clean
+COPY hypervisor/sudo hypervisor/mount.nfs hypervisor/start-hypervisor /usr/sbin/
+COPY hypervisor/file_volumes.py /usr/lib/python3/dist-packages/
+# This ebtables cannot delete Neutron's rules against ARP spoofing. iptables still checks each packet's source.
+RUN ln -sf /bin/true /usr/sbin/ebtables

@@ -1,10 +1,17 @@
 type Section = Readonly<Record<string, string | number | boolean>>;
 
-/** Renders an INI file. */
-function ini(sections: Readonly<Record<string, Section>>): string {
-  return Object.entries(sections)
-    .map(([name, values]) => {
-      const lines = Object.entries(values).map(([key, value]) => `${key} = ${value}\n`);
+type Sections = Readonly<Record<string, Section>>;
+
+/** INI files by path. */
+export type Files = Readonly<Record<string, Sections>>;
+
+/** Renders an INI file. In a section, the values of `changes` take precedence. */
+export function ini(sections: Sections, changes: Sections = {}): string {
+  return Object.keys({ ...sections, ...changes })
+    .map((name) => {
+      const lines = Object.entries({ ...sections[name], ...changes[name] }).map(
+        ([key, value]) => `${key} = ${value}\n`,
+      );
       return `[${name}]\n${lines.join("")}`;
     })
     .join("\n");
@@ -31,8 +38,8 @@ export const databaseUrl = (name: string) => `mysql+pymysql://openstack:openstac
 const queue = { transport_url: "rabbit://openstack:openstack@127.0.0.1:5672/" };
 const locks = { lock_path: "/var/lib/openstack/locks" };
 
-/** The configuration files of all services, by path. */
-export function configuration(address: string): Record<string, string> {
+/** The configuration files of all services. */
+export function configuration(address: string): Files {
   const keystone = `http://${address}:5000`;
   const account = {
     auth_type: "password",
@@ -50,26 +57,26 @@ export function configuration(address: string): Record<string, string> {
   // Barbican gets the caller's token and no service token, as by default, so a credential's access rules apply there.
   const keys = { key_manager: { backend: "barbican" }, barbican: { auth_endpoint: `${keystone}/v3` } };
   return {
-    "/etc/keystone/keystone.conf": ini({
+    "/etc/keystone/keystone.conf": {
       database: database("keystone"),
       token: { provider: "fernet" },
       identity: { password_hash_rounds: 4 },
       cache: { enabled: true, backend: "dogpile.cache.memcached" },
-    }),
-    "/etc/glance/glance-api.conf": ini({
+    },
+    "/etc/glance/glance-api.conf": {
       DEFAULT: { workers: 1, enabled_backends: "file:file" },
       glance_store: { default_backend: "file" },
       file: { filesystem_store_datadir: "/var/lib/openstack/images" },
       database: database("glance"),
       paste_deploy: { flavor: "keystone" },
       keystone_authtoken: checks("image"),
-    }),
-    "/etc/placement/placement.conf": ini({
+    },
+    "/etc/placement/placement.conf": {
       api: { auth_strategy: "keystone" },
       placement_database: database("placement"),
       keystone_authtoken: checks("placement"),
-    }),
-    "/etc/nova/nova.conf": ini({
+    },
+    "/etc/nova/nova.conf": {
       DEFAULT: {
         ...queue,
         compute_driver: "fake.FakeDriver",
@@ -91,16 +98,16 @@ export function configuration(address: string): Record<string, string> {
       cinder: { ...client, endpoint_template: `http://${address}:8776/v3` },
       service_user: onBehalf,
       keystone_authtoken: checks("compute"),
-    }),
-    "/etc/neutron/neutron.conf": ini({
+    },
+    "/etc/neutron/neutron.conf": {
       DEFAULT: { ...queue, core_plugin: "ml2", service_plugins: "router", api_workers: 1, rpc_workers: 1 },
       database: database("neutron"),
       oslo_concurrency: locks,
       nova: client,
       placement: client,
       keystone_authtoken: checks("network"),
-    }),
-    "/etc/neutron/plugins/ml2/ml2_conf.ini": ini({
+    },
+    "/etc/neutron/plugins/ml2/ml2_conf.ini": {
       ml2: {
         type_drivers: "flat,vxlan",
         tenant_network_types: "vxlan",
@@ -109,8 +116,8 @@ export function configuration(address: string): Record<string, string> {
       },
       ml2_type_flat: { flat_networks: "*" },
       ml2_type_vxlan: { vni_ranges: "1:1000" },
-    }),
-    "/etc/cinder/cinder.conf": ini({
+    },
+    "/etc/cinder/cinder.conf": {
       DEFAULT: {
         ...queue,
         auth_strategy: "keystone",
@@ -137,15 +144,15 @@ export function configuration(address: string): Record<string, string> {
           },
         ]),
       ),
-    }),
-    "/etc/barbican/barbican.conf": ini({
+    },
+    "/etc/barbican/barbican.conf": {
       DEFAULT: { ...queue, sql_connection: databaseUrl("barbican"), host_href: `http://${address}:9311` },
       simple_crypto_plugin: { kek: Buffer.alloc(32, "test").toString("base64") },
       // Without this, Zed requires the role `creator` instead of `member`.
       oslo_policy: { enforce_new_defaults: true },
       keystone_authtoken: checks("key-manager"),
-    }),
-    "/etc/octavia/octavia.conf": ini({
+    },
+    "/etc/octavia/octavia.conf": {
       DEFAULT: queue,
       api_settings: { bind_port: 9876 },
       database: database("octavia"),
@@ -159,8 +166,8 @@ export function configuration(address: string): Record<string, string> {
       },
       controller_worker: { network_driver: "allowed_address_pairs_driver" },
       keystone_authtoken: checks("load-balancer"),
-    }),
-    "/etc/octavia/worker.conf": ini({
+    },
+    "/etc/octavia/worker.conf": {
       health_manager: { heartbeat_key: "none" },
       controller_worker: {
         amphora_driver: "amphora_noop_driver",
@@ -169,6 +176,6 @@ export function configuration(address: string): Record<string, string> {
         network_driver: "without_hardware",
         client_ca: "/etc/ssl/octavia.pem",
       },
-    }),
+    },
   };
 }

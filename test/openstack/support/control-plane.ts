@@ -4,12 +4,12 @@ import { dirname, join } from "node:path";
 import { docker, testNetwork } from "@drover/lib/test/image";
 import { root } from "../../../cli/host/paths";
 import { until } from "../../cluster/support/until";
-import { configuration, databases, databaseUrl, zones } from "./configuration";
-import { hypervisorFile, ports, services } from "./services";
+import { configuration, databases, databaseUrl, type Files, ini, zones } from "./configuration";
+import { catalog, hypervisorFile, portsOf, services } from "./services";
 
 const name = "drover-test-openstack";
 /** A loopback address, so that the same URLs work inside the container and, through published ports, on the host. */
-const address = "127.79.13.5";
+export const address = "127.79.13.5";
 const folder = join(root, "test", "openstack", "control-plane");
 
 /** The project's account, as openrc variables. */
@@ -20,6 +20,26 @@ export const account = {
   OS_PROJECT_NAME: "drover",
   OS_REGION_NAME: "RegionOne",
 };
+
+/** What differs between the cloud without hardware and the one that boots guests. */
+export interface Installation {
+  /** A stage of the Dockerfile. */
+  stage: "apis" | "hypervisor";
+  dockerOptions: readonly string[];
+  /** Overrides {@link configuration}. */
+  settings: Files;
+  /** Runs before the services start, and writes the machines' image to /tmp/image. */
+  preparation: string;
+  /** Commands by service name. */
+  services: Readonly<Record<string, string>>;
+  /** The argument of content.py. */
+  content: {
+    publicAddress: string;
+    catalog: Readonly<Record<string, string>>;
+    zones: readonly string[];
+    externalSubnet: object;
+  };
+}
 
 /** Database, queue and cache. */
 const infrastructure = `mkdir -p /run/mysqld && chown mysql /run/mysqld
@@ -35,11 +55,11 @@ timeout 600 sh -c 'until rabbitmqctl await_startup >/dev/null 2>&1; do sleep 0.5
 rabbitmqctl add_user openstack openstack
 rabbitmqctl set_permissions openstack '.*' '.*' '.*'`;
 
-const keystone = `keystone-manage db_sync
+const keystone = (publicAddress: string) => `keystone-manage db_sync
 keystone-manage fernet_setup --keystone-user root --keystone-group root
 keystone-manage credential_setup --keystone-user root --keystone-group root
 keystone-manage bootstrap --bootstrap-password admin --bootstrap-region-id RegionOne \
-  --bootstrap-public-url http://${address}:5000/v3 --bootstrap-internal-url http://${address}:5000/v3`;
+  --bootstrap-public-url http://${publicAddress}:5000/v3 --bootstrap-internal-url http://${address}:5000/v3`;
 
 /** Creates the other services' tables in parallel. */
 const tables = [
@@ -54,7 +74,9 @@ const tables = [
 ];
 
 /** Waits until every port responds. If a service exits meanwhile, it fails with that service's log. */
-const awaitServices = `until ${ports.map((port) => `curl -s -m 60 -o /dev/null http://${address}:${port}/`).join(" && ")}; do
+const awaitServices = (
+  ports: readonly number[],
+) => `until ${ports.map((port) => `curl -s -m 60 -o /dev/null http://${address}:${port}/`).join(" && ")}; do
   for file in /run/openstack/*.pid; do
     [ ! -s $file ] || kill -0 $(cat $file) || { tail -n 40 /var/log/openstack/$(basename $file .pid).log; exit 1; }
   done
@@ -68,8 +90,8 @@ export function inControlPlane(script: string): Promise<string> {
 }
 
 /** Starts or restarts a service. */
-export function startService(service: string): Promise<string> {
-  const command = `exec ${services[service]} >>/var/log/openstack/${service}.log 2>&1`;
+export function startService(service: string, program = services[service]): Promise<string> {
+  const command = `exec ${program} >>/var/log/openstack/${service}.log 2>&1`;
   return docker("exec", "--detach", name, "bash", "-c", `echo $$ >/run/openstack/${service}.pid; ${command}`);
 }
 
@@ -86,17 +108,17 @@ ${code}`;
   return docker("exec", name, "python3", "-c", script);
 }
 
-async function configure(): Promise<void> {
-  const files = {
+async function configure(settings: Files): Promise<void> {
+  const files: Files = {
     ...configuration(address),
-    ...Object.fromEntries(zones.map((zone) => [hypervisorFile(zone), `[DEFAULT]\nhost = ${zone}\n`])),
+    ...Object.fromEntries(zones.map((zone) => [hypervisorFile(zone), { DEFAULT: { host: zone } }])),
   };
   const written = mkdtempSync(join(tmpdir(), "drover-openstack-"));
-  for (const [path, content] of Object.entries(files)) {
+  for (const [path, sections] of Object.entries(files)) {
     mkdirSync(dirname(join(written, path)), { recursive: true });
-    writeFileSync(join(written, path), content);
+    writeFileSync(join(written, path), ini(sections, settings[path]));
   }
-  await docker("cp", `${written}/.`, `${name}:/`);
+  await docker("cp", join(written, "etc"), `${name}:/`);
   rmSync(written, { recursive: true });
   const folders = ["locks", "images", "nova/instances", "cinder/conversion"].map(
     (path) => `/var/lib/openstack/${path}`,
@@ -111,24 +133,41 @@ async function step<T>(what: string, work: Promise<T>): Promise<T> {
   return result;
 }
 
-/** Vitest's global set-up: starts a control plane from Debian's packages in one container. */
-export async function setup(): Promise<void> {
+/** Starts a control plane from Debian's packages in one container, in place of any earlier one. */
+export async function install(installation: Installation): Promise<void> {
+  const { stage, dockerOptions, settings, preparation, content } = installation;
+  const image = `${name}:${stage}`;
   await teardown();
-  await step("image", docker("build", "--quiet", "--network", "host", "--tag", name, folder));
-  const network = await testNetwork();
-  const published = ports.map((port) => `--publish=${address}:${port}:${port}`);
-  await docker("run", "--detach", "--init", "--name", name, "--network", network.name, ...published, name);
-  await configure();
+  await step("image", docker("build", "--quiet", "--network=host", `--target=${stage}`, `--tag=${image}`, folder));
+  await docker("run", "--detach", "--init", "--name", name, ...dockerOptions, image);
+  await configure(settings);
+  await inControlPlane(preparation);
   await step("database and queue", inControlPlane(infrastructure));
-  await step("Keystone's tables", inControlPlane(keystone));
+  await step("Keystone's tables", inControlPlane(keystone(content.publicAddress)));
   await startService("keystone");
-  await until("Keystone", 180, () => inControlPlane(`curl -sf http://${address}:${ports[0]}/v3`));
-  const python = (words: string) => inControlPlane(`python3 /content.py ${words} ${address} ${zones.join(",")}`);
+  await until("Keystone", 180, () => inControlPlane(`curl -sf ${account.OS_AUTH_URL}`));
+  const python = (part: string) =>
+    docker("exec", name, "python3", "/content.py", part, address, JSON.stringify(content));
   await docker("cp", join(folder, "content.py"), `${name}:/`);
   await step("accounts and tables", Promise.all([python("accounts"), ...tables.map(inControlPlane)]));
-  for (const service of Object.keys(services)) if (service !== "keystone") await startService(service);
-  await step("services", inControlPlane(awaitServices));
+  for (const [service, program] of Object.entries(installation.services)) {
+    if (service !== "keystone") await startService(service, program);
+  }
+  await step("services", inControlPlane(awaitServices(portsOf(content.catalog))));
   await step("what the cloud offers", python("offers"));
+}
+
+/** Vitest's global set-up: a cloud with three zones, in which nothing boots or carries data. */
+export async function setup(): Promise<void> {
+  const published = portsOf(catalog).map((port) => `--publish=${address}:${port}:${port}`);
+  await install({
+    stage: "apis",
+    dockerOptions: [`--network=${(await testNetwork()).name}`, ...published],
+    settings: {},
+    preparation: "qemu-img create -f qcow2 /tmp/image 1M",
+    services,
+    content: { publicAddress: address, catalog, zones, externalSubnet: { cidr: "198.51.100.0/24" } },
+  });
 }
 
 export async function teardown(): Promise<void> {

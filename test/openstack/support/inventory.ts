@@ -21,11 +21,13 @@ export async function inventory(variables: typeof account): Promise<Item[]> {
     "security-groups",
     "security-group-rules",
   ];
+  const octavia = session.endpoint("load-balancer");
   const urls = [
     ...["servers", "os-server-groups", "os-keypairs"].map((path) => `${session.endpoint("compute")}/${path}`),
     ...ofNetwork.map((path) => `${session.endpoint("network")}/v2.0/${path}?project_id=${session.projectId}`),
     `${session.cinder()}/volumes`,
-    `${session.endpoint("load-balancer")}/v2/lbaas/loadbalancers`,
+    `${session.cinder()}/snapshots`,
+    ...(octavia ? [`${octavia}/v2/lbaas/loadbalancers`] : []),
     `${variables.OS_AUTH_URL}/users/${session.userId}/application_credentials`,
   ];
   const items: Item[] = [];

@@ -6,7 +6,7 @@ const web = (port: number, file: string) =>
 --buffer-size 65535 --die-on-term --need-app --add-header 'Connection: close'`;
 
 /** Runs a service from its module, because some commands are in packages with heavy dependencies. */
-function program(name: string, module: string, ...files: string[]): string {
+export function program(name: string, module: string, ...files: string[]): string {
   const code = `import sys; sys.argv[0] = "${name}"; from ${module} import main; sys.exit(main())`;
   return `python3 -c '${code}' ${files.map((file) => `--config-file ${file}`).join(" ")}`;
 }
@@ -20,8 +20,22 @@ export const hypervisor = (zone: string) => `nova-compute-${zone}`;
 const novaConf = "/etc/nova/nova.conf";
 const cinderConf = "/etc/cinder/cinder.conf";
 
-/** The ports of the HTTP services, Keystone's first. */
-export const ports = [5000, 8778, 9292, 9696, 8776, 8774, 9876, 9311];
+/** Ports and paths by service type. As in current releases, Cinder is only `block-storage`, and its URL has no project. */
+export const catalog = {
+  compute: "8774/v2.1",
+  placement: "8778",
+  image: "9292",
+  network: "9696",
+  "block-storage": "8776/v3",
+  "load-balancer": "9876",
+  "key-manager": "9311",
+};
+
+/** The ports of Keystone and of a catalog's services. */
+export const portsOf = (places: Readonly<Record<string, string>>): number[] => [
+  5000,
+  ...Object.values(places).map((place) => Number.parseInt(place, 10)),
+];
 
 /** Commands by service name. Keystone is first, because all others depend on it. */
 export const services: Readonly<Record<string, string>> = {

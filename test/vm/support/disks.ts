@@ -4,7 +4,7 @@ import { docker } from "@drover/lib/test/image";
 import { exec } from "../../../cli/host/exec";
 
 /** The stages of image/Dockerfile that are root file systems. */
-export type System = "server" | "stock" | "ready" | "azure" | "workstation";
+export type System = "server" | "stock" | "ready" | "azure" | "openstack" | "workstation";
 
 export async function buildStage(stage: System | "hypervisor" | "qemu"): Promise<string> {
   const tag = `drover-test/${stage}`;

@@ -48,6 +48,9 @@ export async function relayMirror(machines: Machines): Promise<void> {
   );
 }
 
+/** The apt setting that uses {@link relayMirror}. */
+export const aptRelay = ({ gateway }: Machines): string => `Acquire::http::Proxy "http://${gateway}:${relayPort}";`;
+
 /** A server with a Debian 13 kernel, cgroup v2 and AppArmor. It runs in a container that is removed with the machines. */
 export class Guest {
   private readonly container: string;
@@ -89,7 +92,7 @@ export class Guest {
     const credentials = {
       "fstab.extra": disks.map(({ label, path }) => `LABEL=${label} ${path} ext4 noatime 0 0\n`).join(""),
       "tmpfiles.extra": `f /home/${owner}/.ssh/authorized_keys 0600 ${owner} ${owner} - ${machines.publicKey}
-f /etc/apt/apt.conf.d/90relay - - - - Acquire::http::Proxy "http://${machines.gateway}:${relayPort}";
+f /etc/apt/apt.conf.d/90relay - - - - ${aptRelay(machines)}
 ${written.join("")}`,
     };
     return new Guest(machines, number, cloud?.login).start([

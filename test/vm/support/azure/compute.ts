@@ -129,21 +129,21 @@ export class Compute {
   }
 
   private startContainer(number: number, { args: { osProfile } }: Instance): Promise<void> {
-    const trust = `--volume=${this.platform.certificateFile}:${trustedCertificates}:ro`;
+    const trust = `--volume=${this.platform.certificate.file}:${trustedCertificates}:ro`;
     const options = [trust, `--dns=${addresses.platform}`];
     return this.machines.start(number, atob(osProfile.customData), options, osProfile.computerName);
   }
 
   private startGuest(number: number, instance: Instance): Promise<Guest> {
     const { machines, platform } = this;
-    const cdrom = mkdtempSync(join(platform.folder, "cdrom-"));
+    const cdrom = mkdtempSync(join(platform.certificate.folder, "cdrom-"));
     writeFileSync(join(cdrom, "ovf-env.xml"), instance.ovf);
     // cloud-init finds its primary interface by these routes, and the wire server by option 245.
     const routes = [addresses.platform, addresses.metadata].map((address) => `${address}/32,${machines.gateway}`);
     return Guest.startQemu(machines, number, {
       system: "azure",
       cpus: 2,
-      files: { [trustedCertificates]: readFileSync(platform.certificateFile, "utf8") },
+      files: { [trustedCertificates]: readFileSync(platform.certificate.file, "utf8") },
       cloud: {
         cdrom,
         dhcpOptions: [`121,${routes.join()}`, `245,${addresses.platform}`, `option:dns-server,${addresses.platform}`],

@@ -1,17 +1,14 @@
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { readText } from "@drover/lib/http/client";
 import { docker } from "@drover/lib/test/image";
-import { root } from "../../../../cli/host/paths";
 import type { Machines } from "../../../../plugins/drover/test/machines";
 import { MockAzure } from "../../../../services/volumes/test/mock-azure";
 import { answerOf } from "../../../mocks/cloud";
 import { buildStage } from "../disks";
+import { buildRegistry, TrustedCertificate } from "../registry";
 import { addresses } from "./addresses";
 import { accessTokenOf, type Instance } from "./instance";
 
@@ -23,49 +20,39 @@ const tokenUser = "00000000-0000-0000-0000-000000000000";
 const refreshToken = "refresh-token-0123456789";
 const adminPassword = Object(answerOf("azure-native:containerregistry:listRegistryCredentials", {})).passwords[0].value;
 
-/** Makes the host's Docker trust the registry while the test runs. */
-const trustFolder = `/etc/docker/certs.d/${addresses.services}`;
-
 /** Mocks of the services that Azure's machines call. They listen on the host's side of the machines' network. */
 export class Platform {
   /** By address, which is how Azure knows who asks. */
   readonly instances = new Map<string, Instance>();
   /** The requests that the wire server or the metadata service has rejected. */
   readonly rejected: string[] = [];
-  readonly folder = mkdtempSync(join(tmpdir(), "drover-azure-"));
-  readonly certificateFile = join(this.folder, "ca.crt");
   private readonly servers: (http.Server | https.Server)[] = [];
 
   private constructor(
     private readonly machines: Machines,
     private readonly tools: string,
     readonly management: MockAzure,
+    readonly certificate: TrustedCertificate,
   ) {}
 
   static async create(machines: Machines): Promise<Platform> {
-    return new Platform(machines, await buildStage("qemu"), await MockAzure.open());
+    const certificate = await TrustedCertificate.create(addresses.services, managementHost);
+    return new Platform(machines, await buildStage("qemu"), await MockAzure.open(), certificate);
   }
 
   async start(): Promise<void> {
-    const { machines, tools, certificateFile } = this;
-    const names = `subjectAltName=IP:${addresses.services},DNS:${managementHost}`;
-    const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=azure -addext ${names} \
--addext keyUsage=digitalSignature,keyCertSign -keyout - -out`;
-    const key = execFileSync("openssl", [...request.split(" "), certificateFile], { stdio: "pipe" });
+    const { machines, tools, certificate } = this;
     // The addresses disappear with the network's bridge.
-    await this.onHost(`bridge=$(ip -o -4 address show to ${machines.gateway} | cut -d ' ' -f 2)
-for address in ${Object.values(addresses).join(" ")}; do ip address add $address dev $bridge; done
-install -D /mock/ca.crt ${trustFolder}/ca.crt`);
+    const addAddresses = `bridge=$(ip -o -4 address show to ${machines.gateway} | cut -d ' ' -f 2)
+for address in ${Object.values(addresses).join(" ")}; do ip address add $address dev $bridge; done`;
+    await docker("run", "--rm", "--network=host", "--cap-add=NET_ADMIN", tools, "sh", "-ec", addAddresses);
     await docker(
       ...["run", "--detach", "--network=host", ...machines.labels, tools, "dnsmasq", "--no-daemon", "--no-resolv"],
       ...["--no-hosts", "--bind-interfaces", `--listen-address=${addresses.platform}`, "--address=/#/"],
       `--host-record=${managementHost},${addresses.services}`,
     );
-    const registry = "drover-test/executors-registry";
-    const context = join(root, "offline/docker-plugin/test/registry");
-    await docker("build", "--quiet", "--network=host", `--tag=${registry}`, context);
-    await docker("run", "--detach", ...machines.membership(registryNumber), registry);
-    const tls = { key, cert: readFileSync(certificateFile) };
+    await docker("run", "--detach", ...machines.membership(registryNumber), await buildRegistry());
+    const tls = { key: readFileSync(certificate.keyFile), cert: readFileSync(certificate.file) };
     this.servers.push(
       http.createServer(this.forInstances("wireServer")).listen(80, addresses.platform),
       http.createServer(this.forInstances("metadataService")).listen(80, addresses.metadata),
@@ -77,13 +64,7 @@ install -D /mock/ca.crt ${trustFolder}/ca.crt`);
   async stop(): Promise<void> {
     for (const server of this.servers) server.close().closeAllConnections();
     await this.management.http.close();
-    await this.onHost(`rm -rf ${trustFolder}`);
-    rmSync(this.folder, { recursive: true });
-  }
-
-  private onHost(script: string): Promise<string> {
-    const volumes = ["--volume=/etc/docker/certs.d:/etc/docker/certs.d", `--volume=${this.folder}:/mock:ro`];
-    return docker("run", "--rm", "--network=host", "--cap-add=NET_ADMIN", ...volumes, this.tools, "sh", "-ec", script);
+    await this.certificate.remove();
   }
 
   private forInstances(service: "wireServer" | "metadataService"): http.RequestListener {

@@ -1,5 +1,5 @@
 # `hypervisor` and `qemu` run one guest each, so that the host needs nothing but Docker. The other stages are guests' root
-# file systems. Only `azure` has cloud-init, which asks a mock on a test address.
+# file systems. cloud-init asks a mock on a test address in `azure`, and reads only the config drive in `openstack`.
 
 FROM debian:trixie-slim AS hypervisor
 RUN apt-get update \
@@ -68,18 +68,30 @@ RUN apt-get update \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && systemctl disable docker.service docker.socket containerd.service glusterd.service
 
-# The packages and apt settings that make Debian's image for Azure boot as it does.
-FROM stock AS azure
+# The packages and apt settings that make Debian's cloud images boot as they do.
+FROM stock AS cloud
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      azure-vm-utils cloud-guest-utils cloud-init iptables libnss-myhostname netbase netplan.io unattended-upgrades waagent \
- && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /etc/systemd/network/50-dhcp.network
+      cloud-guest-utils cloud-init iptables libnss-myhostname netbase netplan.io unattended-upgrades \
+# The first boot installs Docker. These would add minutes to that under emulation.
+      containerd criu dbus-user-session docker-buildx docker-cli git glusterfs-client needrestart \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* /etc/ssh/ssh_host_* /etc/systemd/network/50-dhcp.network && ! command -v dockerd
 RUN mkdir /etc/apt/mirrors && rm -f /etc/apt/sources.list /etc/apt/sources.list.d/* \
  && for archive in '' -security; do \
       echo "https://deb.debian.org/debian$archive" >/etc/apt/mirrors/debian$archive.list; \
       echo "deb mirror+file:///etc/apt/mirrors/debian$archive.list trixie$archive main" >>/etc/apt/sources.list; done \
  && echo 'apt: { generate_mirrorlists: true }' >/etc/cloud/cloud.cfg.d/01-mirrors.cfg \
- && echo LANG=C.UTF-8 >/etc/default/locale \
+ && echo LANG=C.UTF-8 >/etc/default/locale
+
+# The config drive is an IDE CD, whose drivers Debian's full initrd has.
+FROM cloud AS openstack
+RUN echo 'datasource_list: [ConfigDrive, None]' >/etc/cloud/cloud.cfg.d/99-config-drive.cfg \
+ && printf '%s\n' ata_piix sr_mod virtio_net >>/etc/initramfs-tools/modules && update-initramfs -u
+
+FROM cloud AS azure
+RUN sed -i s/https/http/ /etc/apt/mirrors/* && apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends azure-vm-utils waagent \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* && sed -i s/http/https/ /etc/apt/mirrors/* \
 # These are the addresses of ../azure/addresses.ts.
  && grep -rlE --include='*.py' '169\.254\.169\.254|168\.63\.129\.16' /usr/lib/python3 >/tmp/moved \
  && xargs sed -i 's/169\.254\.169\.254/10.79.77.201/g; s/168\.63\.129\.16/10.79.77.200/g' </tmp/moved \
@@ -90,11 +102,6 @@ RUN mkdir /etc/apt/mirrors && rm -f /etc/apt/sources.list /etc/apt/sources.list.
       >/etc/systemd/system/walinuxagent.service.d/mock.conf \
 # Only a real Azure machine has the disks that this program would ask the metadata service about.
  && rm -f /usr/sbin/azure-vm-utils-selftest
-# The first boot installs Docker. These would add minutes to that under emulation.
-RUN sed -i s/https/http/ /etc/apt/mirrors/* && apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      containerd criu dbus-user-session docker-buildx docker-cli git glusterfs-client needrestart \
- && apt-get clean && rm -rf /var/lib/apt/lists/* && sed -i s/http/https/ /etc/apt/mirrors/* && ! command -v dockerd
 COPY run-extension /usr/local/sbin/
 
 # A developer's computer, with Debian sid's Docker and AppArmor. A mirror's copy of sid's index expires within a week.
