@@ -6,7 +6,7 @@ import { cloudFacts } from "../../stacks/clouds";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { asRecorded, dataRetention } from "../down/data-retention";
 import { forgetRecords } from "../down/forget-records";
-import { assertDeletable, findVolumes, volumeList } from "../down/volume-list";
+import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { missingStateHint } from "../pulumi/conflicts";
 import { type DockerObject, usesHostEngine } from "../pulumi/engines";
@@ -71,10 +71,8 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   const list = removalList(resourcesIn(state), unrecorded.filter(isDeleted));
   if (foreign.length > 0) say(`${stack}: another project's cluster of this name is not affected`);
   if (list.length > 0) {
-    const recorded = asRecorded(environment, resourcesIn(state));
-    const reported = isProvisioned(state) ? await findVolumes(stack, outputsIn(state)) : undefined;
-    if (reported) assertDeletable(recorded, reported.block);
-    const found = reported ? volumeList(reported, Object.keys(recorded.blockVolumes)) : [];
+    const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
+    const found = isProvisioned(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
     // A query that has timed out continues, and must not write over the prompt.
     stopReportingWaits();
     for (const line of ["this deletes:", ...list.map((what) => `  ${what}`), ...found, ...lines])

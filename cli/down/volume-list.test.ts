@@ -1,8 +1,7 @@
 import { readVolumeInventory } from "@drover/lib/volumes/persistent-inventory";
 import { expect, it, vi } from "vitest";
-import { stackEnvironment } from "../pulumi/stack";
 import { mockCluster } from "../test/cluster";
-import { assertDeletable, findVolumes, volumeList } from "./volume-list";
+import { findVolumes, volumeList } from "./volume-list";
 
 vi.mock("@drover/lib/volumes/persistent-inventory", async (original) => ({
   ...(await original<object>()),
@@ -38,15 +37,4 @@ it("says what it cannot list when the cluster does not answer", async () => {
     expect.stringMatching(/cannot list the block volumes that tasks created: .*no slave/),
     expect.stringMatching(/cannot list the persistent volumes.*no elected Mesos master/),
   ]);
-});
-
-it("refuses to begin where a snapshot would keep the cloud from deleting a declared volume", () => {
-  const snapshots = ["pgdata", "kept", "of-a-task"].map((volume) => ({ name: `${volume}-monday`, volume, sizeGb: 1 }));
-  const blockVolumes = { pgdata: { sizeGb: 1, protect: false }, kept: { sizeGb: 1, protect: true } };
-  const check = (stack, block) => () => assertDeletable({ ...stackEnvironment(stack), blockVolumes }, block);
-  expect(check("openstack", { snapshots })).toThrow(
-    /:\n {2}drover volumes remove-snapshot pgdata-monday -e openstack$/,
-  );
-  expect(check("azure", { snapshots })).not.toThrow();
-  expect(check("openstack", new Error("no response"))).not.toThrow();
 });

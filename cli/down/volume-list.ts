@@ -1,19 +1,15 @@
 import { MesosOperator } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
 import { withMarathon } from "@drover/lib/remote/marathon";
-import { shellCommand } from "@drover/lib/ssh/shell";
-import type { VolumeReport } from "@drover/lib/volume-report";
+import type { ReportedVolume, VolumeReport } from "@drover/lib/volume-report";
 import { describeVolume, readVolumeInventory, type VolumeInventory } from "@drover/lib/volumes/persistent-inventory";
-import { plannedVolumes } from "../../components/storage/declared-volumes";
-import { cloudFacts } from "../../stacks/clouds";
-import type { Environment } from "../../stacks/environment";
 import { RunningCluster } from "../cluster/cluster";
 import { coreTargets } from "../cluster/ssh-targets";
 import type { Outputs } from "../pulumi/state";
 
 /** The volumes that a running cluster reports, or why it does not. */
 export interface FoundVolumes {
-  block: VolumeReport | Error;
+  block: readonly ReportedVolume[] | Error;
   persistent: VolumeInventory | Error;
 }
 
@@ -34,7 +30,8 @@ export async function findVolumes(stack: string, outputs: Outputs): Promise<Foun
   const [block, persistent] = await Promise.all([
     resultOrError(async () => {
       const cluster = new RunningCluster(stack, outputs, timeoutMs);
-      return cluster.request<VolumeReport>("frontDoor", "/api/volumes?fresh").finally(() => cluster.close());
+      const report = await cluster.request<VolumeReport>("frontDoor", "/api/volumes").finally(() => cluster.close());
+      return report.volumes;
     }),
     resultOrError(async () => {
       const core = coreTargets(stack, outputs);
@@ -50,7 +47,7 @@ const firstLine = ({ message }: Error): string => message.split("\n")[0] ?? "";
 
 function blockLines(block: FoundVolumes["block"], declared: readonly string[]): string[] {
   if (block instanceof Error) return [`cannot list the block volumes that tasks created: ${firstLine(block)}`];
-  return block.volumes.map(
+  return block.map(
     ({ name, sizeGb }) =>
       `block volume ${name} (${sizeGb} GB, ${declared.includes(name) ? "declared" : "created by a task"})`,
   );
@@ -71,17 +68,4 @@ function persistentLines(persistent: FoundVolumes["persistent"]): string[] {
 export function volumeList({ block, persistent }: FoundVolumes, declared: readonly string[]): string[] {
   const lines = [...blockLines(block, declared), ...persistentLines(persistent)];
   return lines.length > 0 ? ["volumes in the cluster:", ...lines.map((line) => `  ${line}`)] : [];
-}
-
-/** The destroy would fail on such a volume only after the slaves, which can remove its snapshots, are gone. */
-export function assertDeletable(environment: Environment, block: FoundVolumes["block"]): void {
-  if (block instanceof Error || !cloudFacts(environment).volumes.snapshotsPreventDeletion) return;
-  const deleted = plannedVolumes(environment).filter(({ protect }) => !protect);
-  const commands = block.snapshots
-    .filter(({ volume }) => deleted.some(({ name }) => name === volume))
-    .map(({ name }) => `\n  ${shellCommand(["drover", "volumes", "remove-snapshot", name, "-e", environment.name])}`);
-  if (commands.length === 0) return;
-  throw new Error(
-    `the cloud deletes no volume that has snapshots, so nothing was removed. First run:${commands.join("")}`,
-  );
 }

@@ -2,7 +2,7 @@ import type { Environment } from "../../../stacks/environment";
 import { at, type CloudAccount, list, machinesOf } from "../account";
 import { checkOpenStack } from "./check";
 import { cloudsYaml, findOpenStackCredentials } from "./credentials";
-import { floatingAddresses, volumeNeeds } from "./needs";
+import { floatingAddresses, newVolumes } from "./needs";
 
 /** Any other answer stays text, which the schema rejects. */
 const yesOrNo = (answer: string) => (answer === "true" ? true : answer === "false" ? false : answer);
@@ -39,7 +39,7 @@ export const openStackAccount: CloudAccount = {
   },
   billed: (environment: Environment) => [
     ...machinesOf(environment).map(({ size, count }) => ({ what: size, count })),
-    { what: "volume GB", count: volumeNeeds(environment).volumesGb },
+    { what: "volume GB", count: newVolumes(environment, []).reduce((sum, size) => sum + size, 0) },
     { what: "floating address", count: floatingAddresses },
   ],
   volumesOfTasks: ({ name }) => ({

@@ -89,6 +89,7 @@ const cloud: Record<string, MockResponse> = {
     body: { application_credential: { id: "c1", secret: "s1" } },
   },
   "GET /volume/v3/p1/volumes": { body: { volumes: [] } },
+  "GET /volume/v3/p1/volumes/detail": { body: { volumes: [] } },
   "GET /compute/servers/detail": { body: { servers: [] } },
   "DELETE /v3/users/u1/application_credentials/c1": { status: 204 },
   "GET /network/v2.0/quotas/p1/details": {
@@ -264,6 +265,24 @@ it("reports missing zones, permissions and access rule support, and name conflic
     "names: left by an earlier openstack; run: openstack keypair delete drover-openstack-key",
   ]);
   expect(asked.some(({ method }) => method === "DELETE")).toBe(true);
+});
+
+it("counts declared block volumes against the quota, but no retained volume twice", async () => {
+  const wanted = environmentIn("openstack", `${shipped}  drover:blockVolumes: { pgdata: { sizeGb: 300 } }\n`);
+  const { findings, failures } = await checked(cloud, password, wanted);
+  expect(findings).toContainEqual({ what: "volumes", ok: true, text: "11 needed, 60 of 60 free" });
+  expect(failures).toEqual([expect.stringContaining("volumes in GB: 908 needed")]);
+
+  const volumes = ["pgdata", "drover-openstack-ops100-data"].map((name) => ({
+    name,
+    metadata: { "drover.stack": "openstack" },
+  }));
+  const again = await checked(
+    { ...cloud, "GET /volume/v3/p1/volumes/detail": { body: { volumes } } },
+    password,
+    wanted,
+  );
+  expect(again.findings).toContainEqual({ what: "volumes in GB", ok: true, text: "480 needed, 900 of 1000 free" });
 });
 
 it("finds that Nova alone rejects a credential with access rules", async () => {

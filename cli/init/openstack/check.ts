@@ -6,7 +6,7 @@ import { gather } from "../gather";
 import { quota } from "../quota";
 import { credentialFindings, loadBalancerFindings, nameFindings } from "./access";
 import type { OpenStackCredentials } from "./credentials";
-import { floatingAddresses, ports, securityGroups, securityRules, volumeNeeds } from "./needs";
+import { floatingAddresses, newVolumes, ports, securityGroups, securityRules } from "./needs";
 import { logIn, type Session } from "./session";
 
 /** The remedy for an exceeded quota. @param flag the quota's name in the OpenStack CLI */
@@ -105,7 +105,16 @@ async function volumeFindings(session: Session, environment: Environment): Promi
     `${cinder}/limits`,
     "volume limits",
   );
-  const { volumes, volumesGb } = volumeNeeds(environment);
+  const existing = await session.get<{ volumes: { name: string; metadata?: Record<string, string> }[] }>(
+    `${cinder}/volumes/detail`,
+    "volumes",
+  );
+  const retained = existing.volumes.filter(({ metadata }) => metadata?.["drover.stack"] === environment.name);
+  const sizes = newVolumes(
+    environment,
+    retained.map(({ name }) => name),
+  );
+  const [volumes, volumesGb] = [sizes.length, sizes.reduce((sum, size) => sum + size, 0)];
   const {
     totalVolumesUsed = 0,
     maxTotalVolumes = -1,

@@ -1,4 +1,4 @@
-import { publicPorts } from "../../../components/clouds/settings";
+import { publicPorts, resourceName } from "../../../components/clouds/settings";
 import type { Environment } from "../../../stacks/environment";
 
 /** For the load balancer and the bastion. */
@@ -19,14 +19,21 @@ export function ports({ core, slaves }: Environment): number {
   return core.length + slaves.length + 4;
 }
 
-/** The core machines' data volumes, and any boot volumes. */
-export function volumeNeeds({ core, slaves, machines, openstack }: Environment): {
-  volumes: number;
-  volumesGb: number;
-} {
-  const booting = openstack?.bootVolumeGb ? core.length + slaves.length + 1 : 0;
-  return {
-    volumes: core.length + booting,
-    volumesGb: core.length * machines.core.diskGb + booting * (openstack?.bootVolumeGb ?? 0),
-  };
+/**
+ * The sizes in GB of the volumes to create: the core machines' data volumes, declared volumes, and any boot volumes.
+ * @param retained the names of this cluster's volumes that exist already
+ */
+export function newVolumes(environment: Environment, retained: readonly string[]): number[] {
+  const { core, slaves, machines, openstack, blockVolumes } = environment;
+  const named = [
+    ...core.map(({ hostname }) => ({
+      name: resourceName(environment, `${hostname}-data`),
+      sizeGb: machines.core.diskGb,
+    })),
+    ...Object.entries(blockVolumes).map(([name, { sizeGb }]) => ({ name, sizeGb })),
+  ];
+  const booting = openstack?.bootVolumeGb
+    ? Array<number>(core.length + slaves.length + 1).fill(openstack.bootVolumeGb)
+    : [];
+  return [...named.filter(({ name }) => !retained.includes(name)).map(({ sizeGb }) => sizeGb), ...booting];
 }
