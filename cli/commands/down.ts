@@ -6,6 +6,7 @@ import { cloudFacts } from "../../stacks/clouds";
 import { environmentArgument, examples, exitCodes } from "../command-line";
 import { asRecorded, dataRetention } from "../down/data-retention";
 import { forgetRecords } from "../down/forget-records";
+import { assertNoBlockingSnapshots } from "../down/snapshots";
 import { findVolumes, volumeList } from "../down/volume-list";
 import { root } from "../host/paths";
 import { missingStateHint } from "../pulumi/conflicts";
@@ -71,7 +72,9 @@ async function down(stack: string, skipsPrompt: boolean): Promise<number> {
   const list = removalList(resourcesIn(state), unrecorded.filter(isDeleted));
   if (foreign.length > 0) say(`${stack}: another project's cluster of this name is not affected`);
   if (list.length > 0) {
-    const declared = Object.keys(asRecorded(environment, resourcesIn(state)).blockVolumes);
+    const recorded = asRecorded(environment, resourcesIn(state));
+    await assertNoBlockingSnapshots(recorded, outputsIn(state));
+    const declared = Object.keys(recorded.blockVolumes);
     const found = isProvisioned(state) ? volumeList(await findVolumes(stack, outputsIn(state)), declared) : [];
     // A query that has timed out continues, and must not write over the prompt.
     stopReportingWaits();

@@ -27,9 +27,10 @@ export interface Inventory {
   snapshots: ReportedSnapshot[];
   /** The copies that backups and restores work with. They are not in the lists above. */
   temporaryVolumes: ReportedVolume[];
+  temporarySnapshots: ReportedSnapshot[];
   /** Temporary snapshots and volumes that are too old to be in use. */
   leftovers: string[];
-  /** The slave whose driver answered comes first. */
+  /** The slave whose driver answered comes first. Those whose drivers failed come last, without their zones. */
   slaves: ListedSlave[];
 }
 
@@ -68,6 +69,7 @@ function toInventory({ volumes, snapshots }: VolumeReport, slaves: ListedSlave[]
     volumes: volumes.filter(({ name }) => !temporary.includes(name)),
     snapshots: snapshots.filter(({ name }) => !temporary.includes(name)),
     temporaryVolumes: volumes.filter(({ name }) => temporary.includes(name)),
+    temporarySnapshots: snapshots.filter(({ name }) => temporary.includes(name)),
     leftovers: [...new Set(temporary)].filter((name) => isExpired(name.slice(temporaryPrefix.length))),
     slaves,
   };
@@ -81,9 +83,10 @@ export async function readInventory(access: MachineAccess): Promise<Inventory> {
     const [first] = slaves;
     if (!first) throw new NoSlaves("cannot list the block volumes: no slave is registered with Mesos");
     const failures: string[] = [];
-    for (const slave of slaves) {
+    for (const [index, slave] of slaves.entries()) {
+      const failed = slaves.slice(0, index).map(({ zone: _, ...other }) => other);
       try {
-        return toInventory(await readReport(link, slave), [slave, ...slaves.filter((other) => other !== slave)]);
+        return toInventory(await readReport(link, slave), [...slaves.slice(index), ...failed]);
       } catch (error) {
         failures.push((error as Error).message);
       }
