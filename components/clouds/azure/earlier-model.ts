@@ -3,6 +3,7 @@ import { parse } from "yaml";
 import { deletesMembers, type ScaleSetInputs } from "../../../operations/drain/scale-set-change";
 import { keyLines } from "../../../templates/azure/first-boot-script";
 import { bootPart } from "../../../templates/cloud-init/boot";
+import { awaitFetchKeys } from "../../../templates/machine/catch-up";
 import { filesOf } from "../../../templates/machine/config";
 
 /** What a scale set of release 0.2.0 has in its model instead of a bootstrap. */
@@ -76,7 +77,7 @@ export function modelScript(
 
 function withoutBootScript(userData: string): object {
   const config: { write_files?: { path: string }[] } | null = parse(userData);
-  const bootFiles = filesOf(bootPart({})).map(({ path }) => path);
+  const bootFiles = [bootPart({}), awaitFetchKeys("")].flatMap(filesOf).map(({ path }) => path);
   return { ...config, write_files: config?.write_files?.filter(({ path }) => !bootFiles.includes(path)) };
 }
 
