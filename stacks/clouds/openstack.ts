@@ -77,6 +77,7 @@ export function serverGroups<Slave>(slaves: readonly Slave[]): Slave[][] {
 }
 
 export function openStackFacts(settings: Partial<OpenStackSettings> = {}): CloudFacts {
+  const staysInZone = settings.crossZoneAttach === false;
   return {
     plugin: { name: "openstack", version: settings.pluginVersion ?? pluginVersions[0] },
     previewsFirst: true,
@@ -94,9 +95,11 @@ export function openStackFacts(settings: Partial<OpenStackSettings> = {}): Cloud
         `--mount=type=bind,src=${loginFolder},dst=${loginFolder},readonly`,
       ],
       defaultType: () => settings.volumeType,
-      staysInZone: settings.crossZoneAttach === false,
+      staysInZone,
       snapshotsPreventDeletion: true,
-      problem: (volume) => zoneProblem(volume, volumeZones(settings)),
+      // Cinder's default zone may have no slave.
+      problem: ({ zone = staysInZone ? "" : undefined, ...volume }) =>
+        zoneProblem({ ...volume, zone }, volumeZones(settings)),
     },
   };
 }

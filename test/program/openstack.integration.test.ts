@@ -317,8 +317,8 @@ it("retries throttled requests, and sets Docker's MTU on every machine that runs
 });
 
 describe("a cloud that attaches volumes only within a zone", () => {
-  const withSettings = (settings: object) => {
-    const config = shipped("openstack");
+  const withSettings = (settings: object, others = {}) => {
+    const config = { ...shipped("openstack"), ...others };
     return build("openstack", {
       ...config,
       "drover:openstack": { ...Object(config["drover:openstack"]), ...settings },
@@ -330,6 +330,11 @@ describe("a cloud that attaches volumes only within a zone", () => {
       "VOLUMES_CINDER_ZONE=az2",
     );
     expect(configText(await withSettings({}), "slave-001")).not.toContain("VOLUMES_CINDER_ZONE");
+  });
+
+  it("requires a zone for a declared volume", async () => {
+    const built = withSettings({ crossZoneAttach: false }, { "drover:blockVolumes": { pgdata: { sizeGb: 1 } } });
+    await expect(built).rejects.toThrow(/blockVolumes.pgdata.zone.*one of az1, az2, az3/);
   });
 
   it.each([{ zones: [] }, { volumeZones: ["az1"] }])("rejects %j", async (zones) => {
