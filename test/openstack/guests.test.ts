@@ -1,6 +1,6 @@
 import { cpSync } from "node:fs";
-import { relative } from "node:path";
-import { buildTestImage, docker } from "@drover/lib/test/image";
+import { join, relative } from "node:path";
+import { docker } from "@drover/lib/test/image";
 import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { stringify } from "yaml";
 import postgis from "../../apps/postgis/app.json";
@@ -50,9 +50,10 @@ function configuration() {
     "drover:domain": `${stack}.drover.localhost`,
     "drover:slaves": "1",
     "drover:core": { ops100: { id: 1, zone } },
+    // The idle core uses up one emulated CPU, and loses ZooKeeper sessions if the slave takes it.
     "drover:machines": {
       core: { size: "m1.medium", diskGb: 16 },
-      slave: { size: "m1.medium" },
+      slave: { size: "m1.small" },
       bastion: { size: "m1.tiny" },
     },
     "drover:slave": { cpus: 2 },
@@ -61,8 +62,9 @@ function configuration() {
     "drover:registry": { server: machines.address(numbers.registry) },
     "drover:aptMirror": "http://deb.debian.org/debian",
     "drover:monitoring": "false",
+    "drover:appRegistry": "false",
     "drover:readyTimeoutSeconds": readyTimeoutSeconds,
-    "drover:blockVolumes": { postgis: { sizeGb: 1 } },
+    "drover:blockVolumes": { postgis: { sizeGb: 1, zone } },
     "drover:openstack": {
       ...Object(production["drover:openstack"]),
       ...{ cloud: undefined, bootVolumeGb: undefined, volumeType, loadBalancer: "keepalived" },
@@ -118,13 +120,21 @@ it("`verify` passes, through keepalived's floating address", async () => {
 });
 
 it("a database runs on a Cinder volume, with the network's MTU", async () => {
-  const image = `${machines.address(numbers.registry)}/postgis`;
-  await docker("tag", await buildTestImage("postgis"), image);
+  const image = `${machines.address(numbers.registry)}/postgres`;
+  await docker("build", "--network=host", "--tag=drover-test/postgres", `--tag=${image}`, join(__dirname, "database"));
   onTestFinished(async () => void (await docker("rmi", image)));
   await docker("push", image);
   const container = { ...postgis.container, docker: { ...postgis.container.docker, image } };
-  const healthChecks = [{ ...postgis.healthChecks[0], gracePeriodSeconds: 1800 }];
-  await checkout.write("app.json", JSON.stringify({ ...postgis, cpus: 1.5, container, healthChecks }));
+  const healthChecks = [
+    {
+      ...postgis.healthChecks[0],
+      gracePeriodSeconds: 1800,
+      intervalSeconds: 20,
+      timeoutSeconds: 15,
+      maxConsecutiveFailures: 0,
+    },
+  ];
+  await checkout.write("app.json", JSON.stringify({ ...postgis, cpus: 1, container, healthChecks }));
   await drover("deploy", "--timeout", "1800", "app.json");
   await until("the database", 900, () => sql("SELECT 1"));
   await sql("CREATE TABLE numbers AS SELECT generate_series(1, 1000) AS n");
@@ -134,14 +144,18 @@ it("a database runs on a Cinder volume, with the network's MTU", async () => {
 
 it("an update in place keeps the tasks, and reboots nothing", async () => {
   const identities = async () => [
-    (await endpoint.marathon<{ tasks: { id: string }[] }>("/v2/tasks")).tasks.map(({ id }) => id).sort(),
+    (await until("the tasks", 120, () => endpoint.marathon<{ tasks: { id: string }[] }>("/v2/tasks"))).tasks
+      .map(({ id }) => id)
+      .sort(),
     await onBoth("cat /proc/sys/kernel/random/boot_id"),
   ];
   const before = await identities();
   await drover("config", "set", "slave.cpus", "3");
   await drover("config", "set", "limits.chronos.memoryMb", "300");
   await drover("up");
-  expect(await endpoint.mesos("/slaves")).toMatchObject({ slaves: [{ resources: { cpus: 3 } }] });
+  expect(await until("the agents", 120, () => endpoint.mesos("/slaves"))).toMatchObject({
+    slaves: [{ resources: { cpus: 3 } }],
+  });
   expect(await on("ops100", "docker inspect --format '{{.HostConfig.Memory}}' chronos")).toBe(String(300 << 20));
   expect(await identities()).toEqual(before);
 });

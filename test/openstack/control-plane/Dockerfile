@@ -20,9 +20,12 @@ CMD ["sleep", "infinity"]
 
 # Adds what a hypervisor and a network node need.
 FROM apis AS hypervisor
-RUN apt-get update -q \
+RUN echo 'deb [check-valid-until=no] http://deb.debian.org/debian bookworm-backports main' >/etc/apt/sources.list.d/backports.list \
+ && apt-get update -q \
+# Debian 12's own QEMU starts a guest's programs five times slower.
+ && apt-get install -qy --no-install-recommends --target-release bookworm-backports qemu-system-x86 qemu-utils \
  && apt-get install -qy --no-install-recommends conntrack dnsmasq-base dnsmasq-utils genisoimage iproute2 ipset iptables \
-      iputils-arping ipxe-qemu kmod libvirt-daemon libvirt-daemon-driver-qemu python3-libvirt qemu-system-x86 \
+      iputils-arping ipxe-qemu kmod libvirt-daemon libvirt-daemon-driver-qemu python3-libvirt \
  && apt-get clean
 COPY hypervisor/sudo hypervisor/mount.nfs hypervisor/start-hypervisor /usr/sbin/
 COPY hypervisor/file_volumes.py /usr/lib/python3/dist-packages/

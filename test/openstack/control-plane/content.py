@@ -42,7 +42,8 @@ def offers():
     for host, zone in zip(hosts, zones):
         compute.add_host_to_aggregate(compute.create_aggregate(name=zone, availability_zone=zone), host)
     for name, cores, memory in (
-        ('m1.tiny', 1, 512), ('m1.medium', 2, 4096), ('m1.large', 4, 8192), ('m1.xlarge', 8, 16384),
+        ('m1.tiny', 1, 512), ('m1.small', 1, 4096), ('m1.medium', 2, 4096),
+        ('m1.large', 4, 8192), ('m1.xlarge', 8, 16384),
     ):
         compute.create_flavor(name=name, vcpus=cores, ram=memory, disk=20)
     cloud.set_compute_quotas('life', cores=-1, ram=-1)

@@ -28,6 +28,7 @@ const settings: Files = {
   "/etc/nova/nova.conf": {
     DEFAULT: { ...patience, compute_driver: "libvirt.LibvirtDriver", force_raw_images: false },
     ...noHeartbeat,
+    cinder: { cross_az_attach: false },
     api: { vendordata_jsonfile_path: vendorFile },
     // Westmere has no AVX, which is slow to emulate.
     libvirt: { virt_type: "qemu", cpu_mode: "custom", cpu_models: "Westmere", disk_cachemodes: "file=unsafe" },

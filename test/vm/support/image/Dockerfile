@@ -87,6 +87,14 @@ RUN mkdir /etc/apt/mirrors && rm -f /etc/apt/sources.list /etc/apt/sources.list.
 FROM cloud AS openstack
 RUN echo 'datasource_list: [ConfigDrive, None]' >/etc/cloud/cloud.cfg.d/99-config-drive.cfg \
  && printf '%s\n' ata_piix sr_mod virtio_net >>/etc/initramfs-tools/modules && update-initramfs -u
+# Drover installs these two on a core machine. Their dependencies would take minutes.
+RUN sed -i s/https/http/ /etc/apt/mirrors/* && apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y glusterfs-server keepalived && dpkg --purge glusterfs-server keepalived \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* && sed -i s/http/https/ /etc/apt/mirrors/*
+COPY seal-runc /usr/local/sbin/
+RUN ln -s /run/sealed-runc /usr/local/sbin/runc \
+ && printf '[Service]\nExecStart=seal-runc\n' >/etc/systemd/system/seal-runc.service \
+ && systemctl add-wants multi-user.target seal-runc.service
 
 FROM cloud AS azure
 RUN sed -i s/https/http/ /etc/apt/mirrors/* && apt-get update \
