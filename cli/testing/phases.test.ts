@@ -9,7 +9,7 @@ const projectsOf = (selection: Selection) =>
 
 it("runs every project in exactly one of the two tiers, except the virtual machines", () => {
   const projects = config.test.projects.map(({ test }) => test.name);
-  expect([...projectsOf({}), ...projectsOf({ long: true }), "vm"].sort()).toEqual(projects.sort());
+  expect([...projectsOf({}), ...projectsOf({ long: true }), "vm", "openstack-guests"].sort()).toEqual(projects.sort());
 });
 
 it.each([
