@@ -298,7 +298,7 @@ const drafts: Record<string, Draft[]> = {
   "openstack.caFile": openstack(other.file),
   "openstack.zones": openstack(["b", "c"]),
   "openstack.volumeZones": openstack(["b"], { given: { "openstack.volumeZones": ["a"] } }),
-  "openstack.crossZoneAttach": openstack(false),
+  "openstack.crossZoneAttach": openstack(false, { given: { "blockVolumes.data.zone": "a" } }),
   "openstack.externalNetwork": openstack("b"),
   "openstack.image": openstack("b"),
   "openstack.bootVolumeGb": openstack(50),
