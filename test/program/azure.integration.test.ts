@@ -371,6 +371,16 @@ it("a region without zones gets an availability set, and machines no zone", asyn
 }, 120_000);
 
 it("rejects a pool whose members' names would be too long for Azure", async () => {
-  const config = { ...shipped("azure-test"), "drover:pools": { ["a".repeat(41)]: { number: 1, first: 50 } } };
+  const config = { ...shipped("azure-test"), "drover:pools": { ["a".repeat(41)]: { number: 2, first: 50 } } };
   await expect(build("azure-test", config)).rejects.toThrow(/a_1 has 66 characters and Azure allows 64/);
+});
+
+it.each([
+  [41, 0],
+  [39, 10],
+])("accepts a pool with a name of %i characters and %i members", async (length, number) => {
+  const name = "a".repeat(length);
+  const config = { ...shipped("azure-test"), "drover:pools": { [name]: { number, first: 50 } } };
+  const { resources } = await build("azure-test", config);
+  expect(resources.has(`azure-native:compute:VirtualMachineScaleSet::pool-${name}`)).toBe(true);
 });

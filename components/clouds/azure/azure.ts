@@ -178,7 +178,8 @@ function check(environment: Environment): void {
   for (const { hostname } of core) checkName(`core.${hostname}`, hostname);
   for (const pool of pools) {
     // A member's name is its scale set's with its instance id.
-    checkName(`pools.${pool.name}`, `pool-${pool.name}_${pool.slaves.length}`);
+    const lastId = pool.slaves.length - 1;
+    if (lastId >= 0) checkName(`pools.${pool.name}`, `pool-${pool.name}_${lastId}`);
     problems.unless(
       /^[a-z][a-z0-9-]{0,40}$/.test(pool.name),
       `drover:pools.${pool.name}: on Azure, a pool's name must start with a letter and have at most 41 characters`,
