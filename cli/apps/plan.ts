@@ -1,3 +1,4 @@
+import { jobLevels } from "@drover/lib/chronos/job-levels";
 import { type Difference, differences, formatDifference } from "@drover/lib/definitions/diff";
 import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import type { Fields } from "@drover/lib/definitions/problem";
@@ -175,20 +176,14 @@ function assertUnique(workloads: readonly Workload[]): void {
 }
 
 function parentsFirst(jobs: readonly Workload[], existing: readonly string[]): Workload[] {
-  const byName = new Map(jobs.map((job) => [job.id, job]));
-  const ordered = new Set<Workload>();
-  const visit = (job: Workload, children: readonly string[]): void => {
-    if (ordered.has(job)) return;
-    if (children.includes(job.id)) throw new Error(job.describe(["parents"], `cycle: ${children.join(", ")}`));
-    for (const name of hasParents(job.value) ? (job.value.parents as string[]) : []) {
-      const parent = byName.get(name);
-      if (parent) visit(parent, [...children, job.id]);
-      else if (!existing.includes(name)) throw new Error(job.describe(["parents"], `there is no job ${name}`));
-    }
-    ordered.add(job);
-  };
-  for (const job of jobs) visit(job, []);
-  return [...ordered];
+  const known = new Set([...existing, ...jobs.map(({ id }) => id)]);
+  for (const job of jobs.filter(({ value }) => hasParents(value))) {
+    const missing = (job.value.parents as string[]).find((name) => !known.has(name));
+    if (missing !== undefined) throw new Error(job.describe(["parents"], `there is no job ${missing}`));
+  }
+  const { levels, cyclic } = jobLevels(jobs, ({ id, value }) => ({ name: id, parents: value.parents }));
+  if (cyclic[0]) throw new Error(cyclic[0].describe(["parents"], `cycle: ${cyclic.map(({ id }) => id).join(", ")}`));
+  return levels.flat();
 }
 
 /** The output of `--dry-run`. */

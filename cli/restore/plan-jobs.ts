@@ -1,3 +1,4 @@
+import { jobLevels } from "@drover/lib/chronos/job-levels";
 import { blockVolumesOf } from "@drover/lib/chronos/model/block-volumes";
 import { isCron } from "@drover/lib/chronos/model/cron";
 import { isScheduled, type Job, type ScheduledJob } from "@drover/lib/chronos/model/job";
@@ -6,7 +7,6 @@ import { afterPost } from "@drover/lib/chronos/model/job-update";
 import { jobView, listedJobView } from "@drover/lib/chronos/model/job-view";
 import { noActivity } from "@drover/lib/chronos/model/run";
 import { nextRunMs, withoutOverdueStarts, withStartedSchedule } from "@drover/lib/chronos/model/timetable";
-import { dependencyLevels } from "@drover/lib/marathon/model/dependencies";
 import type { JobDefinition } from "../../operations/workloads/job-definition";
 import { changedFields, type PlanInput, type RestoreStep } from "./definitions";
 import { selectsJob } from "./selection";
@@ -82,10 +82,8 @@ export function withoutOverdueRuns(
 }
 
 function parentsFirst(jobs: readonly JobDefinition[]): string[] {
-  const names = new Set(jobs.map(({ name }) => name));
-  const parentsOf = ({ parents = [] }: JobDefinition) =>
-    new Set((parents as string[]).filter((name) => names.has(name)));
-  return dependencyLevels(new Map(jobs.map((job) => [job.name, parentsOf(job)])))?.flat() ?? [...names];
+  const { levels, cyclic } = jobLevels(jobs, (job) => job);
+  return [...levels.flat(), ...cyclic].map(({ name }) => name);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { dirname, join } from "node:path";
+import { jobLevels } from "@drover/lib/chronos/job-levels";
 import type { Kind } from "@drover/lib/definitions/exported";
 import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import { DefinitionError, type Fields, formatProblem } from "@drover/lib/definitions/problem";
@@ -129,19 +130,8 @@ function readDefinition(key: string, file: string, warn: (line: string) => void)
  * @throws Error for a cycle
  */
 export function afterParents<T extends Job>(jobs: readonly T[]): T[][] {
-  const levels: T[][] = [];
-  let left = [...jobs];
-  while (left.length > 0) {
-    const names = new Set(left.map(({ definition }) => definition.name));
-    const isFree = ({ definition }: T) =>
-      ![definition.parents ?? []].flat().some((parent) => names.has(String(parent)));
-    const level = left.filter(isFree);
-    if (level.length === 0) {
-      const cycle = left.map(({ name }) => name);
-      throw new Error(invalidSetting("apps", cycle.join(", "), "these jobs' parents form a cycle"));
-    }
-    levels.push(level);
-    left = left.filter((job) => !level.includes(job));
-  }
+  const { levels, cyclic } = jobLevels(jobs, ({ definition }) => definition);
+  const names = cyclic.map(({ name }) => name).join(", ");
+  if (names) throw new Error(invalidSetting("apps", names, "these jobs' parents form a cycle"));
   return levels;
 }
