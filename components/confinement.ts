@@ -1,4 +1,4 @@
-import { cpusText } from "../operations/docker/cpus";
+import { cpusText } from "@drover/lib/docker-cpus";
 
 /** The services' users as numeric ids, because a machine does not know an image's user names. */
 export const users = { root: "0:0", "www-data": "33:33", zookeeper: "1000:1000", nobody: "65534:65534" };

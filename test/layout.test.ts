@@ -59,7 +59,7 @@ it("only a service itself imports its files", () => {
   expect(importsWhere(entersService)).toEqual([]);
 });
 
-it("every file in operations/ serves at least two other top-level folders", () => {
+it("every file in operations/ serves both the command and the provider", () => {
   const users = new Map(
     sources.filter((file) => topFolder(file) === "operations").map((file) => [file, new Set<string>()]),
   );
@@ -71,8 +71,8 @@ it("every file in operations/ serves at least two other top-level folders", () =
     }
   };
   for (const file of sources) if (!users.has(file)) use(file, topFolder(file));
-  const unshared = [...users].filter(([, folders]) => folders.size < 2);
-  expect(unshared.map(([file, folders]) => `${file} belongs in ${[...folders][0] ?? "no folder"}`)).toEqual([]);
+  const unshared = [...users].filter(([, folders]) => !folders.has("cli") || !folders.has("plugins"));
+  expect(unshared.map(([file, folders]) => `${file} serves only [${[...folders]}]`)).toEqual([]);
 });
 
 it("there are no import cycles, not even of types", () => {

@@ -6,14 +6,13 @@ import { formatEntry, type LogMessage, optionsFromQuery, type Stream } from "@dr
 import { readLogs } from "@drover/lib/mesos/logs/read-logs";
 import { modelAgent } from "@drover/lib/mesos/test/model-agent";
 import { ModelSandbox } from "@drover/lib/mesos/test/model-sandbox";
-import { NamedLines } from "@drover/lib/named-lines";
 import { expect, it, onTestFinished } from "vitest";
 import { ClusterApi } from "../cluster/api";
 import { parseSince } from "../commands/logs";
 import { stackEnvironment } from "../pulumi/stack";
 import { anApp } from "../test/app";
 import { mockCluster } from "../test/cluster";
-import { serviceLog } from "./machine-log";
+import { NamedLines, serviceLog } from "./machine-log";
 import { appLog } from "./workload-log";
 
 it("prefixes whole lines with their name, across chunk boundaries", () => {

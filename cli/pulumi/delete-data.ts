@@ -2,15 +2,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isNode, parseDocument } from "yaml";
 import type { DataName } from "../../stacks/delete-data";
+import { fullKey } from "../../stacks/file/keys";
 import { withTemporaryFolder } from "../host/files";
-
-/** The spellings that Pulumi reads as the same key. */
-const policyKeys = ["drover:policy", "policy", "drover:config:policy"];
 
 /** The text of an environment file with more names in `drover:policy.deleteData`. */
 export function addDeleteData(yaml: string, names: readonly DataName[]): string {
   const document = parseDocument(yaml);
-  const path = ["config", policyKeys.find((key) => document.hasIn(["config", key])) ?? "drover:policy"];
+  const keys = Object.keys(document.toJS()?.config ?? {});
+  const path = ["config", keys.find((key) => fullKey(key) === "drover:policy") ?? "drover:policy"];
   const node: unknown = document.getIn(path, true);
   const value: unknown = isNode(node) ? node.toJS(document) : undefined;
   // `pulumi config set` without `--path` stores a map as JSON text.

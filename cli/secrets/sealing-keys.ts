@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { isSealingKey, keyRing, keysIn, sealedText, unseal } from "@drover/lib/sealed-secret";
+import { sealingKeyOf } from "@drover/lib/sealing-key";
 import { declaredApps } from "../../components/apps/declared-apps";
-import { sealingKeyOf } from "../../operations/rotation/sealing-key";
 import { mainResources } from "../../stacks/cluster-resources";
 import { stackFile } from "../../stacks/configuration-error";
 import { editSettings, readSetting } from "../config/edit";

@@ -1,6 +1,6 @@
 import { isSealingKey, keyRing, keysIn, secretsKeyFile } from "@drover/lib/sealed-secret";
+import { sealingKeyOf } from "@drover/lib/sealing-key";
 import * as pulumi from "@pulumi/pulumi";
-import { sealingKeyOf } from "../../operations/rotation/sealing-key";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { ServiceFile } from "./service-spec";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { rollingPlan } from "../../operations/drain/rolling-update";
+import { rollingPlan } from "../../plugins/drover/drain/drain-queue";
 import { Drain, RollingUpdate } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
 import type { Slaves } from "../cloud";

@@ -1,5 +1,5 @@
 import { sharedVolume } from "@drover/lib/shared-volume";
-import type { Reserve } from "../../operations/gluster/reserve";
+import type { Reserve } from "../../plugins/drover/gluster/reserve";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment, PlannedCore } from "../../stacks/environment";
 import { sharedReplicas } from "../../stacks/zones";

@@ -58,7 +58,7 @@ function scheduled(EventType: string, { seconds = 600, Resources = ["slave_3"], 
   return { EventId, EventType, EventStatus: "Scheduled", Resources, NotBefore };
 }
 
-const patience = { timeout: 15_000 };
+const waitOptions = { timeout: 15_000 };
 
 /** Runs the Python program in its first argument with a tenth of each pause. */
 const withShortPauses = `import runpy, sys, time
@@ -96,7 +96,7 @@ async function slaveWith(events: object[], { isEphemeral = false, onDrain = () =
     /** Waits until the program has acted on the current events. */
     async settled() {
       const before = polls();
-      await vi.waitUntil(() => polls() >= before + 2, patience);
+      await vi.waitUntil(() => polls() >= before + 2, waitOptions);
     },
     releaseLimit: () => Number.parseInt(readFileSync(join(folder, "limits"), "utf8"), 10),
     isDrained: () => existsSync(join(folder, "drained")),
@@ -131,7 +131,7 @@ it.each([
   const events = [event];
   const slave = await slaveWith(events, { isEphemeral });
   const beforeBoot = slave.start();
-  await vi.waitUntil(() => slave.changes().includes(approval), patience);
+  await vi.waitUntil(() => slave.changes().includes(approval), waitOptions);
   expect(slave.commands()).toEqual([releaseVolumes]);
   beforeBoot.kill();
   Object.assign(event, { EventStatus: "Started", NotBefore: "" });
@@ -139,7 +139,7 @@ it.each([
   await slave.settled();
   expect(slave.changes()).toEqual([...drain, approval]);
   events.pop();
-  await vi.waitUntil(() => !slave.isDrained(), patience);
+  await vi.waitUntil(() => !slave.isDrained(), waitOptions);
   expect(slave.changes()).toEqual([...drain, approval, "REACTIVATE_AGENT"]);
 });
 
@@ -147,10 +147,10 @@ it("a slave is reactivated when its reboot is cancelled, and handles the next ev
   const events = [scheduled("Reboot")];
   const slave = await slaveWith(events);
   const exit = once(slave.start(), "exit");
-  await vi.waitUntil(() => slave.changes().includes(approval), patience);
+  await vi.waitUntil(() => slave.changes().includes(approval), waitOptions);
   await slave.settled();
   events.pop();
-  await vi.waitUntil(() => !slave.isDrained(), patience);
+  await vi.waitUntil(() => !slave.isDrained(), waitOptions);
   expect(slave.changes()).toEqual([...drain, approval, "REACTIVATE_AGENT"]);
   events.push(scheduled("Terminate", { EventId: "E2" }));
   await exit;
@@ -161,7 +161,7 @@ it("a slave with an ephemeral disk stays when its redeploy is cancelled during t
   const events = [scheduled("Redeploy")];
   const slave = await slaveWith(events, { isEphemeral: true, onDrain: () => void events.pop() });
   slave.start();
-  await vi.waitUntil(() => slave.changes().length > drain.length, patience);
+  await vi.waitUntil(() => slave.changes().length > drain.length, waitOptions);
   expect(slave.changes()).toEqual([...drain, "REACTIVATE_AGENT"]);
 });
 
@@ -183,7 +183,7 @@ it.each([
 ])("a notice of %i s limits the drain and the release of volumes to %i s", async (seconds, limit) => {
   const slave = await slaveWith([scheduled("Reboot", { seconds })]);
   slave.start();
-  await vi.waitUntil(() => slave.changes().includes(approval), patience);
+  await vi.waitUntil(() => slave.changes().includes(approval), waitOptions);
   expect(Number(/"seconds": (\d+)/.exec(slave.calls.join())?.[1])).toBeLessThanOrEqual(limit / 6);
   expect(slave.releaseLimit()).toBeLessThan(limit);
   expect(slave.releaseLimit()).toBeGreaterThan(limit - 25);

@@ -1,4 +1,4 @@
-import { cpusText } from "../../../operations/docker/cpus";
+import { cpusText } from "@drover/lib/docker-cpus";
 import type { ReadBack } from "../resources/read-back";
 import type { ContainerInputs } from "../schema/container";
 import type { ContainerInfo, ContainerState } from "./read-parts";

@@ -8,7 +8,6 @@ import type { SshTarget } from "@drover/lib/ssh/connection";
 import { overSsh } from "@drover/lib/volumes/copy";
 import type { PersistentVolume } from "@drover/lib/volumes/persistent-inventory";
 import { shutDownAgent } from "../../../operations/drain/agent-service";
-import type { RollingUpdate } from "../../../operations/drain/rolling-update";
 import type { SlaveVolumeGuard, VolumeSources } from "../../../operations/drain/volume-guard";
 import { mayDelete, type Operation } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
@@ -17,6 +16,7 @@ import { destroyVolumes, evacuateVolumes } from "../../../operations/volumes/eva
 import { defaultTargetTimeoutSeconds } from "../../../operations/volumes/move";
 import { howToAllow } from "../../../stacks/delete-data";
 import type { CoreRoutes } from "../quorum/core-routes";
+import type { DrainQueue } from "./drain-queue";
 import type { SlaveTargets } from "./slave-targets";
 
 /** What the removals of one Pulumi run share. */
@@ -25,7 +25,7 @@ export interface UpdateState {
   volumeGuard: SlaveVolumeGuard;
   targets: SlaveTargets;
   /** Undefined for a destroy. */
-  rolling?: RollingUpdate;
+  rolling?: DrainQueue;
 }
 
 /** A slave and its cluster, as the state records them. */

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { SshTarget } from "@drover/lib/ssh/connection";
-import { RollingUpdate, rollingPlan } from "../../../operations/drain/rolling-update";
 import { SlaveVolumeGuard } from "../../../operations/drain/volume-guard";
+import { DrainQueue, rollingPlan } from "../drain/drain-queue";
 import { removeSlave, type UpdateState } from "../drain/slave-removal";
 import { SlaveTargets } from "../drain/slave-targets";
 import type { CoreRoutes } from "../quorum/core-routes";
@@ -41,7 +41,7 @@ export function drainBeforeRemoval(routes: CoreRoutes): ResourceHandler<DrainInp
     create: async () => ({}),
     update: async () => ({}),
     remove(olds, progress, operation) {
-      if (operation?.kind === "update") run.rolling ??= new RollingUpdate(rollingPlan(operation.environment));
+      if (operation?.kind === "update") run.rolling ??= new DrainQueue(rollingPlan(operation.environment));
       return removeSlave(run, olds, progress, operation);
     },
   };

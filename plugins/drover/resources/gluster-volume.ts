@@ -1,12 +1,12 @@
 import type { SshTarget } from "@drover/lib/ssh/connection";
 import type { WantedVolume } from "../../../operations/gluster/parse";
-import { type Reserve, reserveBlocks, reserveSpace } from "../../../operations/gluster/reserve";
 import { GlusterServer } from "../../../operations/gluster/server";
 import { mayDelete } from "../../../operations/operation";
 import type { Progress } from "../../../operations/progress";
 import { howToAllow } from "../../../stacks/delete-data";
 import { replaceLostBricks, startAndHeal } from "../gluster/heal";
 import { formPool } from "../gluster/pool";
+import { type Reserve, reserveBlocks, reserveSpace } from "../gluster/reserve";
 import { detachOthers, setBricks } from "../gluster/resize";
 import { createVolume, healWholeFolders, setOptions, setQuotas } from "../gluster/volume";
 import type { Failure, ResourceHandler } from "../server/resource";

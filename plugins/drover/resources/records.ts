@@ -1,4 +1,4 @@
-import type { RollingPlan } from "../../../operations/drain/rolling-update";
+import type { RollingPlan } from "../drain/drain-queue";
 import type { ResourceHandler } from "../server/resource";
 
 // Resources that only record something in the state.

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { RollingPlan } from "../../../operations/drain/rolling-update";
 import type { ConfigPart } from "../../../templates/machine/config";
+import type { RollingPlan } from "../drain/drain-queue";
 import type { Ensemble } from "../quorum/hand-over";
 import type { AppImageInputs } from "../resources/app-image";
 import type { BlockVolumeInputs } from "../resources/block-volume";

@@ -130,8 +130,8 @@ export class LimitsTrial {
   /** Waits for a task of the app to fail. */
   failureMessage(name: string): Promise<string> {
     return this.until(`a failure of ${name}`, async () => {
-      type Answer = { app: { lastTaskFailure: { message: string } } };
-      return (await this.endpoint.marathon<Answer>(`/v2/apps/${this.id(name)}`)).app.lastTaskFailure.message;
+      type AppResponse = { app: { lastTaskFailure: { message: string } } };
+      return (await this.endpoint.marathon<AppResponse>(`/v2/apps/${this.id(name)}`)).app.lastTaskFailure.message;
     });
   }
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from "vitest";
-import { RollingUpdate } from "./rolling-update";
+import { DrainQueue } from "./drain-queue";
 
 // Fake timers do not affect node:timers/promises.
 vi.mock("node:timers/promises", () => ({ setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)) }));
@@ -21,12 +21,12 @@ beforeEach(() => {
   return () => vi.useRealTimers();
 });
 
-const update = (maxUnavailable: number) => new RollingUpdate({ slaves, maxUnavailable, timeoutSeconds: 60 });
+const update = (maxUnavailable: number) => new DrainQueue({ slaves, maxUnavailable, timeoutSeconds: 60 });
 const probes = { agents: async () => new Map(agents), serves: async (slave: Slave) => !withoutProxy.includes(slave) };
 const recover = ({ hostname, address }: Slave) => agents.set(address, `${hostname} after`);
 
 /** Requests a turn for each slave. Each promise resolves to the error message, if any. */
-function requestTurns(rolling: RollingUpdate, ...requesting: Slave[]): Promise<unknown>[] {
+function requestTurns(rolling: DrainQueue, ...requesting: Slave[]): Promise<unknown>[] {
   return requesting.map((slave) =>
     rolling
       .waitForTurn(slave, probes, () => {})

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { diskReserve } from "../../components/storage/gluster-options";
-import { type GlusterVolumeInputs, glusterVolume } from "../../plugins/drover/resources/gluster-volume";
-import { environmentOf } from "../../stacks/environment";
-import { blockingReserve, inodeWatchdog } from "../../templates/storage/brick-watchdogs";
+import { diskReserve } from "../../../components/storage/gluster-options";
+import { environmentOf } from "../../../stacks/environment";
+import { blockingReserve, inodeWatchdog } from "../../../templates/storage/brick-watchdogs";
+import { type GlusterVolumeInputs, glusterVolume } from "../resources/gluster-volume";
 import { type Disk, storageReserve } from "./reserve";
 
 const GB = 1024 ** 3;

@@ -1,7 +1,7 @@
 import { dirname } from "node:path/posix";
 import { shellWord } from "@drover/lib/ssh/shell";
-import type { VolumeInfo, WantedVolume } from "./parse";
-import type { GlusterServer } from "./server";
+import type { VolumeInfo, WantedVolume } from "../../../operations/gluster/parse";
+import type { GlusterServer } from "../../../operations/gluster/server";
 
 /** Disk space that the volume leaves to the services which share its bricks' disks. */
 export interface Reserve {

@@ -1,7 +1,7 @@
 import type { Member } from "@drover/lib/http/tunnel";
 import { poll } from "@drover/lib/poll";
-import type { Environment } from "../../stacks/environment";
-import type { Progress } from "../progress";
+import type { Progress } from "../../../operations/progress";
+import type { Environment } from "../../../stacks/environment";
 
 /** How an update replaces slaves. */
 export interface RollingPlan {
@@ -35,7 +35,7 @@ export interface SlaveProbes {
 const pollMs = 2_000;
 
 /** Replaces at most `maxUnavailable` slaves at a time. */
-export class RollingUpdate {
+export class DrainQueue {
   /** The old agent ids of slaves that have had their turn, by address; undefined if the slave was already down. */
   private readonly oldAgents = new Map<string, string | undefined>();
   /** Agents whose slave's proxy has responded. They are not probed again. */
