@@ -1,21 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { Agent } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { App } from "@drover/lib/marathon/types";
 import { waitFor } from "@drover/lib/test/wait";
-import { RouteFiles } from "../services/edge/haproxy/route-files";
-import { runtimeChanges } from "../services/edge/haproxy/runtime-changes";
-import { readApp } from "../services/edge/routes/read-app";
-import { routeTable } from "../services/edge/routes/route-table";
 import { testApp } from "../services/edge/test/marathon";
+import { renderTimes } from "../services/edge/test/render-times";
 import { SmallSlave } from "../services/edge/test/small-slave";
 import { computer } from "./computer";
 import { type Measured, missesTarget, renderTable } from "./table";
-
-const options = { domain: "c.example", serves: () => true, addressOf: () => undefined, wasUsable: () => true };
-const servicePorts = { first: 10_000, last: 20_000 };
 
 /** `count` apps whose servers do not exist. */
 function manyApps(count: number, servers: number): App[] {
@@ -31,34 +22,11 @@ function quantile(values: readonly number[], share: number): number {
 
 /** Measures rendering HAProxy's files for 1,000 apps, then after one app changes. */
 async function rendering(): Promise<Measured[]> {
-  const dir = mkdtempSync(join(tmpdir(), "routes-bench-"));
-  try {
-    const files = new RouteFiles(dir);
-    const apps = manyApps(1000, 10);
-    const startMs = performance.now();
-    const read = new Map(apps.map((app) => [app.id, readApp(app, options)]));
-    let table = routeTable(read.values(), servicePorts).apps;
-    await files.select(await files.write(table));
-    const fullMs = performance.now() - startMs;
-
-    const changes: number[] = [];
-    for (const app of apps.slice(0, 100)) {
-      const changeMs = performance.now();
-      read.set(app.id, readApp({ ...app, tasks: app.tasks?.slice(1) ?? [] }, options));
-      const next = routeTable(read.values(), servicePorts).apps;
-      if (runtimeChanges(table, next)?.removed.length !== 1)
-        throw new Error("a server less must be a change at run time");
-      await files.select(await files.write(next));
-      changes.push(performance.now() - changeMs);
-      table = next;
-    }
-    return [
-      { what: "1000 apps, 10000 servers: rendered", unit: "ms", drover: fullMs, limit: 500 },
-      { what: "one app changed, median of 100", unit: "ms", drover: quantile(changes, 0.5), limit: 20 },
-    ];
-  } finally {
-    rmSync(dir, { recursive: true });
-  }
+  const { fullMs, changes } = await renderTimes(manyApps(1000, 10));
+  return [
+    { what: "1000 apps, 10000 servers: rendered", unit: "ms", drover: fullMs, limit: 500 },
+    { what: "one app changed, median of 100", unit: "ms", drover: quantile(changes, 0.5), limit: 20 },
+  ];
 }
 
 /** Measures from Marathon's event until the replacement server responds. */

@@ -59,6 +59,11 @@ it("only a service itself imports its files", () => {
   expect(importsWhere(entersService)).toEqual([]);
 });
 
+it("benchmarks use a service only through its test helpers", () => {
+  const benchmarks = execFileSync("git", ["ls-files", "bench/*.ts"], { encoding: "utf8" }).trim().split("\n");
+  expect(benchmarks.flatMap(importsOf).filter((target) => serviceOf(target) && !target.includes("/test/"))).toEqual([]);
+});
+
 it("every file in operations/ serves both the command and the provider", () => {
   const users = new Map(
     sources.filter((file) => topFolder(file) === "operations").map((file) => [file, new Set<string>()]),
