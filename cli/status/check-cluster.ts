@@ -1,5 +1,5 @@
 import { backupWarnings, summarizeBackups } from "@drover/lib/backup/status";
-import type { SshTarget } from "@drover/lib/ssh/connection";
+import type { SshConnection, SshTarget } from "@drover/lib/ssh/connection";
 import { cloudFacts } from "../../stacks/clouds";
 import type { Environment } from "../../stacks/environment";
 import { queryBackupService } from "../backup/service";
@@ -46,17 +46,25 @@ export async function checkCluster(stack: string, outputs: Outputs, timeoutMs = 
   // Gluster has no heal status for a single replica.
   const isReplicated = environment.sharedVolume.enabled && core.length > 1;
   const withDrivers = slavesWithDrivers(cluster, environment);
-  const [loadBalancer, services, { machines, volume, inside: drivers }, backup, others, limits] = await Promise.all([
+  const checkSlaves = (first: Promise<SshConnection>) => {
+    cluster.link.adopt(first);
+    return Promise.all([
+      first.then(
+        async (connection) => driverFindings(stack, await withDrivers, connection, timeoutMs),
+        () => [],
+      ),
+      limitsFinding(cluster, environment.taskLimits.processes, timeoutMs),
+    ]);
+  };
+  const [loadBalancer, services, { machines, volume, inside }, backup, others] = await Promise.all([
     checkLoadBalancer(outputs, timeoutMs),
     serviceFindings(cluster),
-    checkCoreMachines(core, isReplicated, timeoutMs, async (connection) =>
-      driverFindings(stack, await withDrivers, connection, timeoutMs),
-    ),
+    checkCoreMachines(core, isReplicated, timeoutMs, checkSlaves),
     environment.backup && backupFinding(core, timeoutMs),
     // Containers have no kernel of their own.
     cloudFacts(environment).isSingleHost ? [] : checkOtherMachines(cluster, timeoutMs),
-    limitsFinding(cluster, environment.taskLimits.processes, timeoutMs),
   ]);
+  const [drivers, limits] = inside;
   const slaves = outputs.machines.filter(({ role }) => role === "slave").map(({ hostname }) => hostname);
   const behind = slavesBehind(machines.map(({ configurations }) => configurations ?? "").join("\n"), slaves);
   return [

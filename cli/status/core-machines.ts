@@ -87,23 +87,24 @@ async function checkMachine(
 
 /**
  * Checks all core machines concurrently, and the shared volume through the first that responds.
- * @param checkInside a further check through that machine
+ * @param checkInside further checks through that machine, which saves them a login
  */
-export async function checkCoreMachines(
+export async function checkCoreMachines<Inside>(
   core: readonly SshTarget[],
   isReplicated: boolean,
   timeoutMs: number,
-  checkInside: (connection: SshConnection) => Promise<Finding[]> = async () => [],
-): Promise<{ machines: CoreMachine[]; volume: BrickHeal[] | Error | undefined; inside: Finding[] }> {
+  checkInside: (connection: Promise<SshConnection>) => Promise<Inside>,
+): Promise<{ machines: CoreMachine[]; volume: BrickHeal[] | Error | undefined; inside: Inside }> {
   const connections = core.map((target) => SshConnection.connect(target, timeoutMs));
+  const first = Promise.any(connections).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
   const summary = `sudo gluster --mode=script volume heal ${sharedVolume.name} info summary`;
   const volume = isReplicated
-    ? Promise.any(connections)
+    ? first
         .then((connection) => connection.exec(summary, timeoutMs))
         .then(parseHeal)
         .catch(() => new Error(`gluster did not report its state within ${timeoutMs / 1000} s`))
     : undefined;
-  const inside = Promise.any(connections).then(checkInside, () => []);
+  const inside = checkInside(first);
   try {
     const checks = core.map(({ hostname }, i) =>
       checkMachine(hostname, connections[i] as Promise<SshConnection>, timeoutMs),

@@ -70,17 +70,17 @@ export function limitedFinding(slaves: readonly SlaveUsage[], maxThreads: number
   return warning(`on, but not for tasks that started earlier: ${names}${risk}. ${advice} with: drover restart <app>`);
 }
 
-/** Closes the cluster's tunnels afterwards. @param maxThreads `drover:taskLimits.processes` */
+/** @param maxThreads `drover:taskLimits.processes` */
 export async function limitsFinding(cluster: RunningCluster, maxThreads: number, timeoutMs: number): Promise<Finding> {
   const isOn = cluster.outputs.taskLimits;
   const unknown = (why: string) =>
     isOn ? allLimited : warning(`off; cannot check which tasks they would kill: ${why}`);
-  // A core machine that is down delays the tunnel for longer than a request may take.
+  // The login and the requests each have their own timeout, which would add up.
   return Promise.race([
     clusterUsage(cluster, 0, timeoutMs).then(
       (slaves) => (isOn ? limitedFinding : unlimitedFinding)(slaves, maxThreads),
       (error: Error) => unknown(error.message),
     ),
     delay(timeoutMs, unknown("the slaves did not answer in time; try a longer --timeout"), { ref: false }),
-  ]).finally(() => cluster.close());
+  ]);
 }

@@ -153,7 +153,7 @@ it("calls a machine that logs in reachable, and gives its checks the whole timeo
     client.on("error", () => {}).on("authentication", (login) => login.accept());
     client.on("session", (accept) => accept().on("exec", (start) => start()));
   });
-  const { machines } = await checkCoreMachines([await targetAt(server)], false, 2_000);
+  const { machines } = await checkCoreMachines([await targetAt(server)], false, 2_000, (first) => first);
   expect(coreFindings(machines).slice(0, 2)).toMatchObject([
     { ok: true, text: "1 of 1 reachable" },
     { ok: false, text: expect.stringContaining("ops100 is reachable, but reading its containers timed out after 2 s") },

@@ -23,6 +23,12 @@ export class ClusterLink {
   /** @param machines a function is called for each new connection, for machines that may be replaced meanwhile */
   constructor(private readonly machines: readonly SshTarget[] | (() => readonly SshTarget[])) {}
 
+  /** Uses a connection that the caller is opening anyway, and never another. Call it before the first tunnel. */
+  adopt(connection: Promise<SshConnection>): void {
+    connection.catch(() => {});
+    this.current = connection;
+  }
+
   /** The shared connection, opened on first use. @throws the last machine's error when none is reachable */
   private connection(): Promise<SshConnection> {
     this.current ??= this.connect().catch((error) => {
