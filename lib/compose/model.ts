@@ -152,7 +152,7 @@ const unitSeconds: Record<string, number> = { h: 3600, m: 60, s: 1, ms: 1e-3, µ
 
 export function secondsOf(duration: Duration | undefined): number | undefined {
   if (duration === undefined) return undefined;
-  const parts = [...duration.matchAll(/([\d.]+)([a-zµ]+)/g)];
+  const parts = [...duration.matchAll(/([\d.]+)([a-z\u00b5]+)/g)];
   return parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (unitSeconds[unit] ?? 0), 0);
 }
 

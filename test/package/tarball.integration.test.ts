@@ -67,6 +67,14 @@ it("declares every package that its compiled code loads", () => {
   }
 });
 
+// One other character slows the start, and can double the source's size in memory. esbuild escapes all but those in patterns.
+it("ships the command, the plugins and the services in ASCII", () => {
+  const services = ["marathon", "chronos", "console", "edge", "mesos-dns", "volumes"].map((name) => `image-${name}`);
+  for (const name of ["cli", "index", "provider", "docker-plugin", ...services]) {
+    expect(project.read(`node_modules/drover/dist/${name}.cjs`).match(/\P{ASCII}.{0,60}/gu), name).toBeNull();
+  }
+});
+
 it("prints its help and version", async () => {
   expect(await project.drover("--help")).toContain("Usage: drover");
   expect(await project.drover("--version")).toBe(`${version}\n`);

@@ -83,7 +83,11 @@ function imageNotes({ path, text }: Text): Note[] {
 function scriptNotes({ path, text }: Text): Note[] {
   return [
     ...noteIf(text.includes("\r\n"), path, "has Windows line ends, which the shell takes as part of each line"),
-    ...noteIf(/^\s*[“‘„]/.test(text), path, "starts with a typographic quote, which is run as part of the command"),
+    ...noteIf(
+      /^\s*[\u201c\u2018\u201e]/.test(text),
+      path,
+      "starts with a typographic quote, which is run as part of the command",
+    ),
     ...noteIf(text.replace(/"[^"]*"|'[^']*'/g, "").includes("\u00a0"), path, `has ${noBreakSpace}`),
   ];
 }
