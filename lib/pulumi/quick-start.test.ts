@@ -19,6 +19,12 @@ it("loads the SDK's compiler and dependency resolver only on use, and keeps its 
   expect(run(program)).toBe("false\nfunction function\ntrue");
 });
 
+it("loads one copy of the SDK's runtime for a policy pack", () => {
+  const program = `require("@pulumi/policy");
+    console.log(Object.keys(require.cache).filter((file) => file.endsWith("/pulumi/runtime/rpc.js")).length);`;
+  expect(run(program)).toBe("1");
+});
+
 it.each([
   [["up", "--yes", "--diff", "-s", "dev"], {}, false],
   [["up", "--debug"], {}, true],

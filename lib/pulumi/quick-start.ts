@@ -11,6 +11,9 @@ import { replace, testedSdk } from "./patch";
 /** Modules that the SDK loads at every start, but needs only to serialize closures or for `--tracing`. */
 const deferred = /^(typescript|\.\/automation|@npmcli\/arborist|@opentelemetry\/(?!api$).+)$/;
 
+/** The policy SDK would load its own copy of the whole SDK, only for the classes of assets and the protocol's constants. */
+const policyDecoder = "/@pulumi/policy/deserialize.js";
+
 interface Loader {
   _load(request: string, parent: NodeModule | undefined, isMain: boolean): object;
 }
@@ -47,6 +50,7 @@ function patchSdk(): void {
   cacheCompiledCode();
   const load = (Module as unknown as Loader)._load;
   replace(Module, "_load", (...args: Parameters<Loader["_load"]>) => {
+    if (args[0].startsWith("@pulumi/pulumi") && args[1]?.filename?.endsWith(policyDecoder)) return require(args[0]);
     const now = () => load.apply(Module, args);
     return deferred.test(args[0]) ? placeholder(now) : now();
   });
