@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { docker } from "@drover/lib/test/image";
 import { waitFor } from "@drover/lib/test/wait";
@@ -5,7 +7,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { proxyMemoryMb } from "../../templates/haproxy/settings";
 import { MAX_OLD_WORKERS } from "./haproxy/old-workers";
 import { type Connection, LongConnections } from "./test/long-connections";
-import { SmallSlave } from "./test/small-slave";
+import { testApp } from "./test/marathon";
+import { SmallSlave, servicePort } from "./test/small-slave";
 
 const MB = 1024 ** 2;
 const minuteMs = 60_000;
@@ -49,6 +52,31 @@ it(
     console.log(`peak memory of HAProxy: ${await peakMb(slave)} MB on the slave, ${await peakMb(core)} MB on the core`);
   },
   45 * minuteMs,
+);
+
+it(
+  "closes an idle connection to a task that has vanished, and keeps one to a task that runs",
+  async () => {
+    const [slave, apps] = await start();
+    const toRunning = await apps.openTcp();
+    const task = await slave.startQuickTask("lost");
+    slave.marathons[0].change([testApp("/lost", servicePort, [task], { labels: { HAPROXY_0_MODE: "tcp" } })]);
+    await waitFor(
+      "the task's route",
+      async () => (await slave.get("lost", { port: slave.ports.service })).body === "lost",
+      minuteMs,
+    );
+    const toLost = connect(slave.ports.service, "127.0.0.1").on("error", () => {});
+    onTestFinished(() => void toLost.destroy());
+    toLost.write("GET / HTTP/1.1\r\nHost: lost\r\n\r\n");
+    expect(String(await once(toLost, "data"))).toContain("200 OK");
+
+    await slave.disconnect(task);
+
+    await waitFor("the proxy to close the connection", () => toLost.destroyed, 3 * minuteMs);
+    await toRunning.echo();
+  },
+  10 * minuteMs,
 );
 
 it.each([proxyMemoryMb, 4096])(

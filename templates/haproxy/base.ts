@@ -41,6 +41,7 @@ function threadsLine(cpus: number | undefined): string {
  * Old workers run until their connections close. The edge bounds their memory (services/edge/haproxy/old-workers.ts).
  * An old worker closes a keep-alive connection only after one more response, so it never races a request.
  * Server health survives a reload through the state file that the edge saves beforehand.
+ * A client's TCP keepalives end at the proxy, so the proxy must notice a lost task for it. That takes two minutes.
  * @param logNormal if false, only failed requests are logged
  * @param cpus the container's CPU limit. Default: none.
  */
@@ -64,6 +65,10 @@ defaults
   load-server-state-from-file global
   retries 3
   option redispatch 1
+  option srvtcpka
+  srvtcpka-idle 30s
+  srvtcpka-intvl 10s
+  srvtcpka-cnt 9
 ${timeoutLines(timeouts)}`;
 }
 

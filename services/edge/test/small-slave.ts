@@ -151,6 +151,14 @@ export class SmallSlave {
     return `${await addressOf(container)}:8000`;
   }
 
+  /** Disconnects a task of {@link startQuickTask} without closing its connections, as a power cut does. */
+  async disconnect(task: string): Promise<void> {
+    const { name } = await testNetwork();
+    for (const container of this.containers) {
+      if (task.startsWith(`${await addressOf(container)}:`)) await docker("network", "disconnect", name, container);
+    }
+  }
+
   /** Starts the load balancer of a local cluster in front of this proxy. Returns its ports on the host. */
   async startLoadBalancer(): Promise<{ https: number; service: number }> {
     const [http, https, service] = [await freePort(), await freePort(), await freePort()];
