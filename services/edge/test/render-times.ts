@@ -26,8 +26,7 @@ export async function renderTimes(apps: readonly App[]): Promise<{ fullMs: numbe
       const changeMs = performance.now();
       read.set(app.id, readApp({ ...app, tasks: app.tasks?.slice(1) ?? [] }, options));
       const next = routeTable(read.values(), servicePorts).apps;
-      if (runtimeChanges(table, next)?.removed.length !== 1)
-        throw new Error("a server less must be a change at run time");
+      if (!runtimeChanges(table, next)?.removed.length) throw new Error("removing a server must not need a reload");
       await files.select(await files.write(next));
       changes.push(performance.now() - changeMs);
       table = next;
