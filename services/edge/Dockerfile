@@ -24,4 +24,4 @@ RUN apt-get update -qq \
 COPY edge.cjs /usr/local/lib/drover/edge.cjs
 # Makes glibc return freed memory to the system; see docs/services.md.
 ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072
-ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=2", "--max-old-space-size=128", "/usr/local/lib/drover/edge.cjs"]
+ENTRYPOINT ["/usr/local/bin/node", "--optimize-for-size", "--max-old-space-size=128", "/usr/local/lib/drover/edge.cjs"]

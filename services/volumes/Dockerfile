@@ -15,4 +15,4 @@ RUN apt-get update \
 COPY volumes.cjs /usr/local/lib/drover/volumes.cjs
 # Makes glibc return freed memory to the system; see docs/services.md.
 ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072
-ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=2", "/usr/local/lib/drover/volumes.cjs"]
+ENTRYPOINT ["/usr/local/bin/node", "--optimize-for-size", "/usr/local/lib/drover/volumes.cjs"]
