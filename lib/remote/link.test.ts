@@ -26,3 +26,13 @@ it.each([
   await request();
   expect(logins).toBe(expected + 1);
 });
+
+it("tunnels through an adopted connection, and does not log in itself when that fails", async () => {
+  const machines = vi.fn(() => []);
+  const [working, failing] = [new ClusterLink(machines), new ClusterLink(machines)];
+  working.adopt(Promise.resolve({ dial: async (address, port) => `${address}:${port}` }));
+  failing.adopt(Promise.reject(new Error("no login")));
+  expect(await working.dial("10.0.0.2", 5051)).toBe("10.0.0.2:5051");
+  for (const port of [5051, 5052]) await expect(failing.dial("10.0.0.2", port)).rejects.toThrow("no login");
+  expect(machines).not.toHaveBeenCalled();
+});
