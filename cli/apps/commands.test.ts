@@ -115,6 +115,14 @@ describe("deploy", () => {
     [[stopped, { ...job, schedule: "soon" }], "Cannot parse schedule 'soon'"],
     [[stopped, { name: "a", command: "true", parents: ["b"] }], "[1].parents: there is no job b"],
     [[stopped, { name: "a", command: "true", parents: ["a"] }], "cycle: a"],
+    [
+      Object.entries({ c: "a", a: "b", b: "a" }).map(([name, parent]) => ({
+        name,
+        command: "true",
+        parents: [parent],
+      })),
+      "[1].parents: cycle: a, b",
+    ],
     [[stopped, stopped], "web is defined here"],
     [[stopped, { ...stopped, id: "gpu", gpus: 1 }], "gpus: GPUs are not supported"],
   ])("rejects all of %j", async (content, message) => {

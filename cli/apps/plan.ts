@@ -181,8 +181,8 @@ function parentsFirst(jobs: readonly Workload[], existing: readonly string[]): W
     const missing = (job.value.parents as string[]).find((name) => !known.has(name));
     if (missing !== undefined) throw new Error(job.describe(["parents"], `there is no job ${missing}`));
   }
-  const { levels, cyclic } = jobLevels(jobs, ({ id, value }) => ({ name: id, parents: value.parents }));
-  if (cyclic[0]) throw new Error(cyclic[0].describe(["parents"], `cycle: ${cyclic.map(({ id }) => id).join(", ")}`));
+  const { levels, cycle } = jobLevels(jobs, ({ id, value }) => ({ name: id, parents: value.parents }));
+  if (cycle[0]) throw new Error(cycle[0].describe(["parents"], `cycle: ${cycle.map(({ id }) => id).join(", ")}`));
   return levels.flat();
 }
 

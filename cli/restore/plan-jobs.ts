@@ -82,8 +82,8 @@ export function withoutOverdueRuns(
 }
 
 function parentsFirst(jobs: readonly JobDefinition[]): string[] {
-  const { levels, cyclic } = jobLevels(jobs, (job) => job);
-  return [...levels.flat(), ...cyclic].map(({ name }) => name);
+  const { levels, blocked } = jobLevels(jobs, (job) => job);
+  return [...levels.flat(), ...blocked].map(({ name }) => name);
 }
 
 /**

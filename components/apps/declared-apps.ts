@@ -130,8 +130,8 @@ function readDefinition(key: string, file: string, warn: (line: string) => void)
  * @throws Error for a cycle
  */
 export function afterParents<T extends Job>(jobs: readonly T[]): T[][] {
-  const { levels, cyclic } = jobLevels(jobs, ({ definition }) => definition);
-  const names = cyclic.map(({ name }) => name).join(", ");
+  const { levels, cycle } = jobLevels(jobs, ({ definition }) => definition);
+  const names = cycle.map(({ name }) => name).join(", ");
   if (names) throw new Error(invalidSetting("apps", names, "these jobs' parents form a cycle"));
   return levels;
 }

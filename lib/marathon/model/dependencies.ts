@@ -17,18 +17,3 @@ export function dependenciesOf(root: Root, ids: readonly string[]): Map<string, 
   }
   return result;
 }
-
-/** Sorts apps topologically into levels. @returns undefined if the dependencies form a cycle */
-export function dependencyLevels(dependencies: ReadonlyMap<string, ReadonlySet<string>>): string[][] | undefined {
-  const levels: string[][] = [];
-  const placed = new Set<string>();
-  let rest = [...dependencies.keys()];
-  while (rest.length > 0) {
-    const level = rest.filter((id) => [...(dependencies.get(id) ?? [])].every((each) => placed.has(each)));
-    if (level.length === 0) return undefined;
-    for (const id of level) placed.add(id);
-    rest = rest.filter((id) => !placed.has(id));
-    levels.push(level);
-  }
-  return levels;
-}

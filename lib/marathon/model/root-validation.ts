@@ -1,5 +1,6 @@
+import { dependencyLevels } from "../../dependency-levels";
 import type { ErrorDetail } from "../types";
-import { dependenciesOf, dependencyLevels } from "./dependencies";
+import { dependenciesOf } from "./dependencies";
 import { groupIdProblems } from "./path-id";
 import { appsOf, type Root } from "./root";
 import { exclusiveVolumes } from "./volume-validation";
@@ -32,6 +33,6 @@ function sharedVolumeProblems(root: Root): ErrorDetail[] {
 }
 
 function cycleProblems(root: Root): ErrorDetail[] {
-  const levels = dependencyLevels(dependenciesOf(root, [...root.specs.keys()]));
-  return levels ? [] : [{ path: "/", errors: ["Dependency graph has cyclic dependencies."] }];
+  const { cycle } = dependencyLevels(dependenciesOf(root, [...root.specs.keys()]));
+  return cycle.length === 0 ? [] : [{ path: "/", errors: ["Dependency graph has cyclic dependencies."] }];
 }

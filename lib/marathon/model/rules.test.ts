@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { dependencyLevels } from "../../dependency-levels";
 import { appOf } from "../test/sample-app";
 import { withVersion } from "./app-change";
 import { completeApp } from "./app-definition";
 import { migrateNetworking } from "./app-networking";
 import { appSchema } from "./app-schema";
-import { dependenciesOf, dependencyLevels } from "./dependencies";
+import { dependenciesOf } from "./dependencies";
 import { parseLabelSelector } from "./label-selector";
 import {
   absoluteId,
@@ -130,7 +131,11 @@ describe("groups", () => {
   ].reduce(withSpec, emptyRoot(version));
 
   it("dependencies on apps and groups determine the order", () => {
-    expect(dependencyLevels(dependenciesOf(root, [...root.specs.keys()]))).toEqual([["/g/db"], ["/g/web"], ["/front"]]);
+    expect(dependencyLevels(dependenciesOf(root, [...root.specs.keys()])).levels).toEqual([
+      ["/g/db"],
+      ["/g/web"],
+      ["/front"],
+    ]);
     expect(rootProblems(root)).toEqual([]);
   });
 

@@ -1,5 +1,6 @@
+import { dependencyLevels } from "@drover/lib/dependency-levels";
 import { configVersion } from "@drover/lib/marathon/model/app-change";
-import { dependenciesOf, dependencyLevels } from "@drover/lib/marathon/model/dependencies";
+import { dependenciesOf } from "@drover/lib/marathon/model/dependencies";
 import type { Root } from "@drover/lib/marathon/model/root";
 import { isPod, type RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { DeploymentAction, DeploymentActionName } from "@drover/lib/marathon/types";
@@ -38,13 +39,8 @@ export function changesBetween(before: Root, after: Root): AppChange[] {
 export function planSteps(changes: readonly AppChange[], target: Root): Action[][] {
   const stops = changes.filter(({ to }) => to === undefined);
   const starts = changes.filter(({ from }) => from === undefined);
-  const levels =
-    dependencyLevels(
-      dependenciesOf(
-        target,
-        changes.flatMap(({ id, to }) => (to ? id : [])),
-      ),
-    ) ?? [];
+  const remaining = changes.flatMap(({ id, to }) => (to ? id : []));
+  const { levels } = dependencyLevels(dependenciesOf(target, remaining));
   const byId = new Map(changes.map((change) => [change.id, change]));
   const action = (kind: Action["kind"], id: string): Action => {
     const { from, to } = byId.get(id) ?? {};
