@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { readyTimeout } from "@drover/lib/ready-timeout";
+import { isSealingKey, keysIn } from "@drover/lib/sealed-secret";
 import { type ClusterSettings, configOf, type StackConfig } from "./cluster-resources";
 import { ConfigurationError, located, type Source } from "./configuration-error";
 import { decoded, type Environment, environmentOf, settingsOf } from "./environment";
@@ -170,4 +172,15 @@ export function permittedByStack(stack: string, config: StackConfig, environment
   if (environment !== stack) return [];
   const { deleteData } = Object(decoded(config["drover:policy"] ?? "")) as { deleteData?: unknown };
   return Array.isArray(deleteData) ? deleteData : [];
+}
+
+/** The stack's `drover:sealingKeys`. Commands write them there, whatever the cluster's arguments are. */
+export function sealingKeysOfStack(config: StackConfig): string[] {
+  return keysIn(config["drover:sealingKeys"] ?? "").filter(isSealingKey);
+}
+
+/** `drover:readyTimeoutSeconds`, from the variables that Pulumi configures the provider with. */
+export function readyTimeoutOfProvider(variables: { get(key: string): string | undefined }): number | undefined {
+  const seconds = Number(variables.get("drover:config:readyTimeoutSeconds"));
+  return seconds > 0 ? Math.min(seconds, readyTimeout.maxSeconds) : undefined;
 }

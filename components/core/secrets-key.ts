@@ -1,8 +1,9 @@
-import { isSealingKey, keyRing, keysIn, secretsKeyFile } from "@drover/lib/sealed-secret";
+import { keyRing, keysIn, secretsKeyFile } from "@drover/lib/sealed-secret";
 import { sealingKeyOf } from "@drover/lib/sealing-key";
 import * as pulumi from "@pulumi/pulumi";
 import type { Identity } from "../../plugins/drover/sdk/resources";
 import type { Environment } from "../../stacks/environment";
+import { sealingKeysOfStack } from "../../stacks/reader";
 import type { ServiceFile } from "./service-spec";
 
 /** The keys that seal secrets, by service. An upstream image has none, because it cannot open sealed secrets. */
@@ -13,12 +14,9 @@ export function secretsKeys({ images }: Environment, { generations }: Identity):
   return { ...(!images.marathon && { marathon: key }), ...(!images.chronos && { chronos: key }) };
 }
 
-/**
- * Adds `drover:sealingKeys`, with which the provider opens older sealed values before it sends them. No service gets
- * these keys. They come from the stack's configuration, where commands write them, whatever the cluster's arguments are.
- */
+/** Adds the keys with which the provider opens older sealed values before it sends them. No service gets them. */
 export function withKeptKeys(keys: SecretsKeys): SecretsKeys {
-  const kept = keysIn(pulumi.runtime.allConfig()["drover:sealingKeys"] ?? "").filter(isSealingKey);
+  const kept = sealingKeysOfStack(pulumi.runtime.allConfig());
   const extended = (ring: string) => keyRing([...new Set([...keysIn(ring), ...kept])]);
   return Object.fromEntries(Object.entries(keys).map(([service, ring]) => [service, ring.apply(extended)]));
 }

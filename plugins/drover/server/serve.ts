@@ -1,4 +1,3 @@
-import { readyTimeout } from "@drover/lib/ready-timeout";
 import { useReadyTimeout } from "@drover/lib/ssh/timeouts";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
@@ -8,7 +7,7 @@ import { EngineLog, servePlugin, unary, withPartialState } from "../../../operat
 import { type Progress, progressTo } from "../../../operations/progress";
 import { Declared } from "../../../operations/workloads/declared";
 import { parseUrn } from "../../../stacks/cluster-resources";
-import { environmentOfSettings } from "../../../stacks/reader";
+import { environmentOfSettings, readyTimeoutOfProvider } from "../../../stacks/reader";
 import type { CheckedCluster } from "./check-data";
 import type { Explainer } from "./explainer";
 import type { ResourceHandler } from "./resource";
@@ -65,8 +64,8 @@ class Provider {
 
   /** A destroy or refresh runs no program, so the timeout comes from the configuration that the last update recorded. */
   async configure(request: rpc.ConfigureRequest): Promise<rpc.ConfigureResponse> {
-    const seconds = Number(request.getVariablesMap().get("drover:config:readyTimeoutSeconds"));
-    if (seconds > 0) useReadyTimeout(Math.min(seconds, readyTimeout.maxSeconds));
+    const seconds = readyTimeoutOfProvider(request.getVariablesMap());
+    if (seconds) useReadyTimeout(seconds);
     return new rpc.ConfigureResponse().setAcceptsecrets(true).setAcceptresources(true).setAcceptoutputs(true);
   }
 
