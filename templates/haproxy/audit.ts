@@ -48,8 +48,8 @@ ${subjects.join("")}  http-request set-var-fmt(txn.line) '{${requestFields.join(
   http-request set-var(txn.line) var(txn.line),lua.audit if audited
   http-after-response set-var-fmt(txn.line) '{"id":"%[var(txn.audit)]","status":%[status]}' if audited
   http-after-response set-var(txn.line) var(txn.line),lua.audit if audited
-  http-request set-log-level silent if guarded { path_beg ${oidcPath}/callback }
-  use_backend edge if guarded { path_beg ${oidcPath} ${auditPath} }
+  http-request set-log-level silent if needs_login { path_beg ${oidcPath}/callback }
+  use_backend edge if needs_login { path_beg ${oidcPath} ${auditPath} }
 `;
 
 /** The sections that must precede {@link AUDIT_RULES}. @param scriptFile contains {@link auditScript} */

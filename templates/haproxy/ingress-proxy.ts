@@ -88,7 +88,7 @@ frontend https
 ${firstRules}${ROUTE_VARIABLES}  http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Forwarded-Proto https
   http-request set-header X-Forwarded-Port ${publicPort}
-${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(defaultAlias)} if guarded auth_path
+${accessRules(domain, hosts, options.access)}${auditScriptFile ? AUDIT_RULES : ""}  use_backend ${aliasBackendName(defaultAlias)} if needs_login auth_path
 ${routes.join("")}${appRouting(options)}${aliases.map((alias) => aliasBackend(alias, domain)).join("")}${metricsSection(options.metricsPort)}${UNKNOWN_HOST}${CLIENTS_TABLE}`;
 }
 

@@ -150,8 +150,8 @@ export class Store {
     const marker = this.marker();
     for (let attempt = 1; ; attempt++) {
       try {
-        const guard = { type: "set", path: this.revision, data: marker, version: this.version } as const;
-        await this.client.multi([guard, ...operations]);
+        const fence = { type: "set", path: this.revision, data: marker, version: this.version } as const;
+        await this.client.multi([fence, ...operations]);
         this.version++;
         return;
       } catch (error) {
