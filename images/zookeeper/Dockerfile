@@ -19,7 +19,7 @@ FROM debian:trixie-slim
 # Java's package links its manual pages into a folder that slim images lack.
 RUN mkdir -p /usr/share/man/man1 && apt-get update -qq \
  && apt-get install -y -qq --no-install-recommends libzookeeper-java openjdk-21-jdk-headless \
- && jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages --add-modules \
+ && jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages --add-modules \
       java.management,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.management,jdk.security.jgss,jdk.unsupported \
  && mkdir /opt/jars && cd /usr/share/java \
  && cp -L zookeeper.jar zookeeper-jute.jar commons-cli.jar commons-io.jar findbugs-annotations.jar jackson-annotations.jar \
