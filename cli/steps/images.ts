@@ -11,6 +11,7 @@ import { imageNamesOf, optionalImageNames } from "../../stacks/settings/services
 import { writeAtomically } from "../compile/stamp";
 import { readIfExists } from "../host/files";
 import { cacheDir, imagesFile, root, stateDir } from "../host/paths";
+import { baseImages, ensureBaseImage, isCurrent } from "../images/base-image";
 import { buildImages, hasImages } from "../images/build";
 import { appImage, catalogue, examplesUsedIn, type ImageSpec, machine } from "../images/catalogue";
 import { keptImageDays, removeOldImages } from "../images/old-images";
@@ -19,6 +20,13 @@ import { referencesOf } from "../images/references";
 import { ensureStore, type StoredImage, storeCreatedAt, storeName } from "../images/store";
 import { claimStore, releaseOtherStores } from "../images/store-claims";
 import type { SetUpStep } from "./step";
+
+export const baseImageStep: SetUpStep = {
+  name: "base image",
+  limitMinutes: 12,
+  check: async () => (await Promise.all(baseImages.map((image) => isCurrent(image)))).every(Boolean),
+  apply: ensureBaseImage,
+};
 
 /** Names the store that was last seen complete, so that the check need not start a container. */
 export const storeStamp = join(stateDir, "image-store");

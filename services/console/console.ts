@@ -24,9 +24,10 @@ import { addVolumeRoutes } from "./api/volume-routes";
 import { setCredentials } from "./credentials";
 import { ClusterWatch } from "./live/cluster-watch";
 import { EventLog } from "./live/event-log";
+import { leaderProbe, livenessProbe, zooKeeperProbe } from "./live/probes";
 import { RouteProblems } from "./live/route-problems";
 import type { Change } from "./live/rows";
-import { watchedServices } from "./live/watched-services";
+import type { WatchedService } from "./live/services-watch";
 import { addMonitoringRoutes } from "./monitoring/routes";
 import { addPrometheusRoutes } from "./prometheus/routes";
 import { jobClient, ServiceClient } from "./service-client";
@@ -146,4 +147,22 @@ function translate(error: unknown): HttpError | undefined {
   if (isTransient(error)) return new HttpError(502, error.message);
   if (error instanceof MarathonError) return new MarathonRejection(error);
   return error instanceof AppIsLocked ? new HttpError(409, error.message) : undefined;
+}
+
+/** The core services that are configured. */
+function watchedServices(settings: Settings): WatchedService[] {
+  const { mesos_urls, marathon_urls, chronos_urls = [], zookeeper_servers = [], proxy_urls = [], edge_urls } = settings;
+  const withPage = (name: string) => ({
+    name,
+    url: settings.front_door.origin.replace("//", `//${name}.`),
+    elects: true,
+  });
+  return [
+    { name: "zookeeper", elects: true, members: zookeeper_servers, probe: zooKeeperProbe },
+    { ...withPage("mesos"), members: mesos_urls, probe: leaderProbe("/health", "/weights") },
+    { ...withPage("marathon"), members: marathon_urls, probe: leaderProbe("/ping", "/v2/leader") },
+    { ...withPage("chronos"), members: chronos_urls, probe: leaderProbe("/ping", "/v1/scheduler/leader") },
+    { name: "haproxy", elects: false, members: proxy_urls, probe: livenessProbe("/_drover/health") },
+    { name: "edge", elects: false, members: edge_urls, probe: livenessProbe("/health") },
+  ].filter(({ members }) => members.length > 0);
 }

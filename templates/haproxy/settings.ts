@@ -32,7 +32,7 @@ export const defaultClientLimits = { connections: maxConnections.proxy / 2, requ
 /** Timeouts, keyed by HAProxy's names. */
 export type Timeouts = Readonly<Record<string, string>>;
 
-export const ingressProxyTimeouts: Timeouts = {
+export const proxyTimeouts: Timeouts = {
   connect: "2s",
   check: "1500ms",
   "http-request": "10s",
@@ -48,17 +48,6 @@ export const ingressProxyTimeouts: Timeouts = {
  * response. It does not run while HAProxy waits for a server.
  */
 export const httpsClientTimeout = "60s";
-
-export const slaveProxyTimeouts: Timeouts = {
-  connect: "2s",
-  check: "1500ms",
-  "http-request": "10s",
-  "http-keep-alive": "30s",
-  queue: "10s",
-  client: "10m",
-  server: "10m",
-  tunnel: "24h",
-};
 
 /** Settings shared by every load balancer: the local HAProxy, a cloud's load balancer and keepalived. */
 export const loadBalancerPolicy = {

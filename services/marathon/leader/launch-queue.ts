@@ -2,12 +2,11 @@ import { configVersion } from "@drover/lib/marathon/model/app-change";
 import type { Instance } from "@drover/lib/marathon/model/instance";
 import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import { type RejectReason, rejectReasons } from "@drover/lib/marathon/reject-reasons";
+import type { DeclinedOffers, QueueEntry } from "@drover/lib/marathon/types";
 import type { Offer } from "@drover/lib/mesos/types";
 import { RateLimiter } from "./rate-limiter";
 
-export interface RejectSummary {
-  reason: RejectReason;
-  declined: number;
+export interface RejectSummary extends DeclinedOffers {
   processed: number;
 }
 
@@ -179,11 +178,8 @@ export class LaunchQueue {
 
 const canaryKey = (appId: string): string => `${appId} canary`;
 
-export interface QueueItem {
+export interface QueueItem extends Pick<QueueEntry, "count" | "since" | "delay"> {
   app: RunSpec;
-  count: number;
-  since: string;
-  delay: { timeLeftSeconds: number; overdue: boolean };
   processedOffersSummary: {
     processedOffersCount: number;
     unusedOffersCount: number;
