@@ -4,7 +4,14 @@ import { fixedLookup } from "@drover/lib/http/fixed-lookup";
 import { type Dial, get, type Member } from "@drover/lib/http/tunnel";
 import { findLeader } from "@drover/lib/mesos/operator";
 import { withDeadline } from "@drover/lib/poll";
-import { chronosPort, marathonPort, mesosMasterPort, volumesPort, zooKeeperPort } from "@drover/lib/ports";
+import {
+  chronosPort,
+  marathonPort,
+  mesosAgentPort,
+  mesosMasterPort,
+  volumesPort,
+  zooKeeperPort,
+} from "@drover/lib/ports";
 import { machineTimeout } from "@drover/lib/ssh/timeouts";
 import * as dns from "dns-packet";
 import { HEALTH_PATH } from "../../templates/haproxy/settings";
@@ -138,6 +145,15 @@ export async function checkSlaveServices(dial: Dial, slaves: readonly Member[]):
       throw new NotReadyError(`the volume driver on ${hostname} is not running: ${message}`, hostname, "volumes");
     });
   await Promise.all(slaves.map(checkDriver));
+}
+
+/** Whether a slave accepts any connection. SSH alone would not tell, because existing servers may move or block it. */
+export function isReachable(dial: Dial, { hostname, address }: Member): Promise<boolean> {
+  const connections = [22, 80, mesosAgentPort, volumesPort].map(async (port) => (await dial(address, port)).destroy());
+  return withTimeout(hostname, Promise.any(connections)).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Checks that every Marathon instance knows the leader. */

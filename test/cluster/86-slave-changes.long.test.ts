@@ -40,6 +40,19 @@ it("a slave that is down during an update is shown as behind, and catches up whe
   await until("both agents", 120, async () => (await registeredSlaves(cluster)).length === 2 || undefined);
 });
 
+it("a slave is added and removed while another is down", async () => {
+  await up();
+  await docker("kill", `drover-${stack}-slave-001`);
+
+  for (const count of ["3", "2"]) {
+    await configure("set", "drover:slaves", count);
+    expect((await up()).output).toContain("slave-001 is unreachable. The update continues without it");
+  }
+
+  await docker("start", `drover-${stack}-slave-001`);
+  await until("a healthy cluster", 240, async () => /: healthy$/m.test(await status()) || undefined);
+});
+
 it("an update that is killed halfway and then reverted leaves no trace", async () => {
   await cluster.healthyTasks(2, 180);
   await configure("set", "drover:volumes.defaultSizeGb", "6");

@@ -8,18 +8,17 @@ import { waitUntilStable } from "../../../operations/quorum/stability";
 import {
   checkDns,
   checkLoadBalancer,
-  checkSlaveServices,
   chronosLeader,
   electedMaster,
   marathonLeader,
   NotReadyError,
   type PublicEndpoint,
-  slavesRegistered,
   zooKeeperQuorum,
 } from "../../../operations/ready/checks";
 import type { ResourceHandler } from "../server/resource";
 import { coreLogCommand, slaveLogCommand } from "../ssh/log-command";
 import { logHintAfterMs } from "../ssh/wait-for-ssh";
+import { SlavesCheck } from "./slaves-check";
 
 export interface ClusterReadyInputs {
   core: SshTarget[];
@@ -46,14 +45,13 @@ const pollMs = 250;
 const progressIntervalMs = 4_000;
 
 /** Checks everything once, in start order. Throws {@link NotReadyError} for the first part that is missing. */
-async function checkCluster(inputs: ClusterReadyInputs, link: ClusterLink): Promise<void> {
+async function checkCluster(inputs: ClusterReadyInputs, link: ClusterLink, slaves: SlavesCheck): Promise<void> {
   const core: Member[] = inputs.core;
   await zooKeeperQuorum(link.dial, core);
   const leader = await electedMaster(link.dial, core);
   await marathonLeader(link.dial, core);
   if (inputs.chronos === "core") await chronosLeader(link.dial, core);
-  const slaves = await slavesRegistered(link.dial, leader, inputs.slaves, inputs.slaveCount);
-  await checkSlaveServices(link.dial, slaves);
+  await slaves.run(link.dial, leader);
   await checkDns(link.dial, core, inputs.frontDoor.domain);
   await checkLoadBalancer(inputs.frontDoor);
 }
@@ -66,9 +64,14 @@ function logCommand({ hostname, container }: NotReadyError, { core, slaves }: Cl
   return isSlave ? slaveLogCommand(target, container) : coreLogCommand(target, container);
 }
 
-async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promise<ClusterReadyOutputs> {
+async function waitReady(
+  inputs: ClusterReadyInputs,
+  earlierSlaves: readonly Member[],
+  progress: Progress,
+): Promise<ClusterReadyOutputs> {
   const started = Date.now();
   const link = new ClusterLink(inputs.core);
+  const slaves = new SlavesCheck(inputs, earlierSlaves, progress);
   const elapsedSeconds = () => Math.round((Date.now() - started) / 1000);
   const logHint = (error: unknown) => (error instanceof NotReadyError ? `. Its log: ${logCommand(error, inputs)}` : "");
   let reportedMs = 0;
@@ -83,7 +86,7 @@ async function waitReady(inputs: ClusterReadyInputs, progress: Progress): Promis
     return true;
   };
   try {
-    await retry(() => checkCluster(inputs, link), {
+    await retry(() => checkCluster(inputs, link, slaves), {
       timeoutMs: inputs.timeoutSeconds * 1000,
       intervalMs: pollMs,
       retryIf,
@@ -116,9 +119,9 @@ export const clusterReady: ResourceHandler<ClusterReadyInputs, ClusterReadyOutpu
   changed: (olds, news) =>
     JSON.stringify([olds.machineIds, olds.triggers, olds.slaves, olds.slaveCount, olds.chronos]) !==
     JSON.stringify([news.machineIds, news.triggers, news.slaves, news.slaveCount, news.chronos]),
-  create: waitReady,
+  create: (news, progress) => waitReady(news, [], progress),
   async update(olds, news, progress) {
-    const ready = await waitReady(news, progress);
+    const ready = await waitReady(news, olds.slaves, progress);
     if (String(olds.machineIds) !== String(news.machineIds)) await waitUntilInSync(news, progress);
     return ready;
   },

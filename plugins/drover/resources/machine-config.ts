@@ -18,6 +18,7 @@ import type { CoreRoutes } from "../quorum/core-routes";
 import type { ResourceHandler } from "../server/resource";
 import { hasUnknown } from "../server/values";
 import { waitForSsh } from "../ssh/wait-for-ssh";
+import { downAfterSeconds } from "./slaves-check";
 
 export interface MachineConfigInputs {
   role: "core" | "slave" | "bastion";
@@ -61,9 +62,6 @@ export interface TidyInputs {
   /** Their names with the serial numbers of their configurations. */
   serials: string[];
 }
-
-/** How long a running slave may take to respond before it counts as down. */
-const downAfterSeconds = 20;
 
 /** What an SSH error says when no server answers. A rejected key or login is not that. */
 const isDown = ({ message }: Error): boolean =>
