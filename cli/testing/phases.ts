@@ -28,9 +28,10 @@ const long = ["long", "engine-long", "long-parallel", "long-serial", "long-idle"
 const inTurn = (...pools: Pool[]): Phase => [{ pools }];
 
 const standardTier: Phase[] = [
-  inTurn(["unit"]),
+  // The guest keeps only one core busy.
+  [{ pools: [["unit"]] }, { pools: [["cgroup-v2"]] }],
   [{ pools: [["engine", "integration"]] }, { pools: [["program"]], hasLowPriority: true }],
-  inTurn(["browser"], ["cluster"], ["cgroup-v2"]),
+  inTurn(["browser"], ["cluster"]),
 ];
 
 const longFiles: Phase[] = [
