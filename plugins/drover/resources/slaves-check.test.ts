@@ -28,9 +28,9 @@ async function cluster({ registered = [first], running = [first], earlier = slav
   const check = new SlavesCheck({ slaves, slaveCount: slaves.length }, earlier, progress);
   const checkAfter = async (seconds) => {
     vi.advanceTimersByTime(seconds * 1000);
-    // Each failure gives up on at most one slave.
+    // The run that gives up on a slave still fails.
     const run = () => check.run(dial, leader);
-    await run().catch(run).catch(run);
+    await run().catch(run);
   };
   return { checkAfter, progress };
 }
@@ -40,17 +40,20 @@ it.each([
   ["still lists", slaves],
 ])("waits for a down slave that Mesos %s, and then passes with a warning", async (_, registered) => {
   const { checkAfter, progress } = await cluster({ registered });
-  await expect(checkAfter(downAfterSeconds - 1)).rejects.toThrow("slave-001");
-  await checkAfter(1);
+  // The time before the first probe does not count.
+  await expect(checkAfter(60)).rejects.toThrow("slave-001");
+  await expect(checkAfter(downAfterSeconds / 2)).rejects.toThrow("slave-001");
+  await checkAfter(downAfterSeconds / 2);
   expect(progress.mock.calls).toEqual([["slave-001 is unreachable. The update continues without it", "warning"]]);
 });
 
 it.each([
-  ["a new slave", { earlier: [first] }],
+  ["an added slave", { earlier: [first] }],
   ["a slave on which only SSH answers", { openPort: 22 }],
   ["a slave on which only the proxy answers", { openPort: 80 }],
   ["the last slave", { registered: [], running: [] }],
 ])("keeps waiting for %s", async (_, options) => {
   const { checkAfter } = await cluster(options);
+  await expect(checkAfter(0)).rejects.toThrow("slave-001");
   await expect(checkAfter(downAfterSeconds)).rejects.toThrow("slaves not registered yet: slave-001");
 });

@@ -5,15 +5,18 @@ import { checkSlaveServices, isReachable, NotReadyError, slavesRegistered } from
 /** How long a running slave may take to respond before it counts as down. */
 export const downAfterSeconds = 20;
 
+/** sshd blocks a client that often connects without logging in. */
+const probeIntervalMs = 5_000;
+
 /**
  * The repeated check that a cluster's slaves are ready. A dead machine must not block updates, least of all the one that
- * adds its substitute, so the check gives up on a slave that is down. It never does on a new slave, or on the last one.
+ * adds its substitute, so the check gives up on a slave that is down. It never does on an added slave or the last one.
  */
 export class SlavesCheck {
-  private readonly startedMs = Date.now();
-  /** When each slave last accepted a connection, by address. */
-  private readonly seenMs = new Map<string, number>();
+  /** When each slave stopped accepting connections, by address. */
+  private readonly silentSinceMs = new Map<string, number>();
   private readonly down = new Set<string>();
+  private probedMs = 0;
 
   /** @param earlier the slaves from before this update */
   constructor(
@@ -31,17 +34,25 @@ export class SlavesCheck {
       // Mesos lists a machine that lost power until its pings time out.
       await checkSlaveServices(dial, (await slavesRegistered(dial, leader, slaves, count)).filter(isUp));
     } catch (error) {
-      const failed = ({ hostname }: Member) => error instanceof NotReadyError && hostname === error.hostname;
-      const slave = slaves.find(failed);
-      if (slave && count > 1 && this.earlier.some(failed)) await this.skipIfDown(dial, slave);
+      const known = slaves.filter(({ hostname }) => this.earlier.some((each) => each.hostname === hostname));
+      const isKnown = error instanceof NotReadyError && known.some(({ hostname }) => hostname === error.hostname);
+      if (isKnown && Date.now() - this.probedMs >= probeIntervalMs) {
+        this.probedMs = Date.now();
+        // All are probed, so that the slaves of a lost zone time out together.
+        await Promise.all(known.map((slave) => this.skipIfDown(dial, slave)));
+      }
       throw error;
     }
   }
 
   private async skipIfDown(dial: Dial, slave: Member): Promise<void> {
-    if (await isReachable(dial, slave)) this.seenMs.set(slave.address, Date.now());
-    if (Date.now() - (this.seenMs.get(slave.address) ?? this.startedMs) < downAfterSeconds * 1000) return;
-    this.down.add(slave.address);
-    this.progress(`${slave.hostname} is unreachable. The update continues without it`, "warning");
+    const { hostname, address } = slave;
+    if (await isReachable(dial, slave)) return void this.silentSinceMs.delete(address);
+    const sinceMs = this.silentSinceMs.get(address) ?? Date.now();
+    this.silentSinceMs.set(address, sinceMs);
+    const isLast = this.down.size === this.expected.slaveCount - 1;
+    if (isLast || Date.now() - sinceMs < downAfterSeconds * 1000) return;
+    this.down.add(address);
+    this.progress(`${hostname} is unreachable. The update continues without it`, "warning");
   }
 }
