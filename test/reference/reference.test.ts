@@ -88,7 +88,8 @@ it("keeps the JSON Schema for editors current", async () => {
 
 it("has a JSON Schema that accepts the shipped files and rejects slips", () => {
   const validate = new Ajv({ strict: false, validateFormats: false }).compile(fileSchema(settings));
-  for (const name of environments()) {
+  // Tests that run at the same time write and delete environment files of their own.
+  for (const name of environments().filter((each) => !each.startsWith("selftest"))) {
     validate(parse(readFileSync(configFile(name), "utf8")));
     expect(validate.errors, name).toBeNull();
   }
