@@ -8,6 +8,7 @@ import { Router } from "@drover/lib/http/router";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
 import { poll } from "@drover/lib/poll";
+import { onStopSignal } from "@drover/lib/service";
 import { backupJob } from "./job";
 import { backupMetrics } from "./metrics";
 import { Scheduler } from "./scheduler";
@@ -67,9 +68,7 @@ function backUpNow(): Promise<void> {
   });
 }
 
-for (const signal of ["SIGTERM", "SIGINT"] as const) {
-  process.once(signal, () => stopping.abort(new Error("the backup service was stopped")));
-}
+onStopSignal(() => stopping.abort(new Error("the backup service was stopped")));
 
 (process.argv[2] === "now" ? backUpNow() : serve()).then(
   () => process.exit(0),

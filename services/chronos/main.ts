@@ -1,4 +1,5 @@
 import { createLogger } from "@drover/lib/log";
+import { onStopSignal } from "@drover/lib/service";
 import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { startChronos } from "./chronos";
 import { readSettings } from "./settings";
@@ -9,12 +10,10 @@ async function main(): Promise<void> {
   releaseStartUpMemory();
   const chronos = await startChronos(settings, log);
   log.info({ port: chronos.port }, "serving");
-  for (const signal of ["SIGTERM", "SIGINT"] as const) {
-    process.once(signal, () => {
-      log.info({ signal }, "shutting down");
-      void chronos.close().finally(() => process.exit(0));
-    });
-  }
+  onStopSignal((signal) => {
+    log.info({ signal }, "shutting down");
+    void chronos.close().finally(() => process.exit(0));
+  });
 }
 
 main().catch((error: Error) => {

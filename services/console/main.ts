@@ -1,6 +1,7 @@
 import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { listen } from "@drover/lib/http/server";
 import { createLogger } from "@drover/lib/log";
+import { failService, onStopSignal } from "@drover/lib/service";
 import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { Console } from "./console";
 import { runbookPage } from "./monitoring/runbook-page";
@@ -20,34 +21,27 @@ import { readSettings } from "./settings";
 async function main(): Promise<void> {
   const log = createLogger("console");
   releaseStartUpMemory();
-  try {
-    const settings = readSettings(process.env);
-    const files = {
-      "index.html": html,
-      "console.js": script,
-      "console.css": baseStyle + componentStyle + codeStyle + monitoringStyle,
-      "runbook.html": runbookPage(),
-      "icon.svg": icon,
-      "login.html": loginPage,
-      "login.js": loginScript,
-      "terminal.js": terminalScript,
-    };
-    const console = new Console(settings, files, log);
-    const handle = withBasicAuth(console.handle, settings.core_credentials, "/health");
-    const server = await listen(handle, settings.listen.port, settings.listen.host);
-    console.attach(server.server);
-    log.info(settings.listen, "started");
-    const stop = async () => {
-      console.end();
-      await server.close();
-      process.exit(0);
-    };
-    process.once("SIGTERM", () => void stop());
-    process.once("SIGINT", () => void stop());
-  } catch (error) {
-    log.fatal((error as Error).message);
-    process.exitCode = 1;
-  }
+  const settings = readSettings(process.env);
+  const files = {
+    "index.html": html,
+    "console.js": script,
+    "console.css": baseStyle + componentStyle + codeStyle + monitoringStyle,
+    "runbook.html": runbookPage(),
+    "icon.svg": icon,
+    "login.html": loginPage,
+    "login.js": loginScript,
+    "terminal.js": terminalScript,
+  };
+  const console = new Console(settings, files, log);
+  const handle = withBasicAuth(console.handle, settings.core_credentials, "/health");
+  const server = await listen(handle, settings.listen.port, settings.listen.host);
+  console.attach(server.server);
+  log.info(settings.listen, "started");
+  onStopSignal(async () => {
+    console.end();
+    await server.close();
+    process.exit(0);
+  });
 }
 
-void main();
+main().catch((error) => failService("console", error));

@@ -1,4 +1,5 @@
 import { createLogger } from "@drover/lib/log";
+import { onStopSignal } from "@drover/lib/service";
 import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { startMarathon } from "./marathon";
 import { readSettings } from "./settings";
@@ -23,12 +24,10 @@ async function main(): Promise<void> {
       exit(1);
     },
   });
-  for (const signal of ["SIGTERM", "SIGINT"] as const) {
-    process.once(signal, () => {
-      log.info({ signal }, "shutting down");
-      exit(0);
-    });
-  }
+  onStopSignal((signal) => {
+    log.info({ signal }, "shutting down");
+    exit(0);
+  });
 }
 
 main().catch((error: Error) => {

@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { createLogger } from "@drover/lib/log";
+import { failService, onStopSignal } from "@drover/lib/service";
 import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { readConfig } from "./config";
 import { VERSION } from "./http-api";
@@ -20,29 +21,21 @@ function parseArguments(argv: string[]) {
   return values;
 }
 
+const fail = (error: unknown): never => failService("mesos-dns", error);
+
 async function main(): Promise<void> {
-  const fail = (error: unknown) => {
-    createLogger("mesos-dns").fatal((error as Error).message);
-    process.exit(1);
-  };
-  try {
-    const { config: path, v, version } = parseArguments(process.argv.slice(2));
-    if (version) {
-      console.log(VERSION);
-      return;
-    }
-    const log = createLogger("mesos-dns", v === "0" ? "info" : "debug");
-    releaseStartUpMemory();
-    const config = readConfig(path);
-    if (config.unknownKeys.length > 0) log.warn({ keys: config.unknownKeys }, "config.json has unknown keys");
-    const server = new MesosDns(config, log, fail);
-    for (const signal of ["SIGTERM", "SIGINT"] as const) {
-      process.once(signal, () => void server.stop().then(() => process.exit(0)));
-    }
-    await server.start();
-  } catch (error) {
-    fail(error);
+  const { config: path, v, version } = parseArguments(process.argv.slice(2));
+  if (version) {
+    console.log(VERSION);
+    return;
   }
+  const log = createLogger("mesos-dns", v === "0" ? "info" : "debug");
+  releaseStartUpMemory();
+  const config = readConfig(path);
+  if (config.unknownKeys.length > 0) log.warn({ keys: config.unknownKeys }, "config.json has unknown keys");
+  const server = new MesosDns(config, log, fail);
+  onStopSignal(() => server.stop().then(() => process.exit(0)));
+  await server.start();
 }
 
-void main();
+main().catch(fail);

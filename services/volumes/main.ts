@@ -6,6 +6,7 @@ import { withBasicAuth } from "@drover/lib/http/basic-auth";
 import { metricsHandler } from "@drover/lib/http/metrics";
 import { listen } from "@drover/lib/http/server";
 import { createLogger, type Logger } from "@drover/lib/log";
+import { failService, onStopSignal } from "@drover/lib/service";
 import { releaseStartUpMemory } from "@drover/lib/start-up-memory";
 import { LoopBackend } from "./cloud/loop/loop-backend";
 import { storeCommand } from "./cloud/loop/store-command";
@@ -99,12 +100,11 @@ async function main(): Promise<void> {
   const log = createLogger("volumes");
   releaseStartUpMemory();
   // The driver unmounts nothing when it exits, so containers keep their volumes while it restarts.
-  for (const signal of ["SIGTERM", "SIGINT"] as const) process.once(signal, () => process.exit(0));
+  onStopSignal(() => process.exit(0));
   try {
     await serve(readSettings(process.env), log);
   } catch (error) {
-    log.fatal((error as Error).message);
-    process.exit(1);
+    failService("volumes", error);
   }
 }
 
