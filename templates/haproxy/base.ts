@@ -1,5 +1,5 @@
 import { HAS_CLIENTS_TABLE } from "@drover/lib/haproxy";
-import { maxConnections, type Timeouts } from "./settings";
+import { maxConnections, proxyTimeouts, type Timeouts } from "./settings";
 import { filePath } from "./syntax";
 
 /** Directories that HAProxy and the route controller (services/edge) mount at the same paths. */
@@ -45,7 +45,7 @@ function threadsLine(cpus: number | undefined): string {
  * @param logNormal if false, only failed requests are logged
  * @param cpus the container's CPU limit. Default: none.
  */
-export function baseSections(paths: EdgePaths, timeouts: Timeouts, logNormal: boolean, cpus?: number): string {
+export function baseSections(paths: EdgePaths, logNormal: boolean, cpus?: number): string {
   return `global
   user haproxy
   group haproxy
@@ -69,7 +69,7 @@ defaults
   srvtcpka-idle 30s
   srvtcpka-intvl 10s
   srvtcpka-cnt 9
-${timeoutLines(timeouts)}`;
+${timeoutLines(proxyTimeouts)}`;
 }
 
 /** Frontend rules that route a request to an app by host, then by longest path. Needs {@link ROUTE_VARIABLES}. */

@@ -12,7 +12,7 @@ import {
   ROUTE_VARIABLES,
   UNKNOWN_HOST,
 } from "./base";
-import { DRAIN_PATH, HEALTH_PATH, httpsClientTimeout, proxyTimeouts, SERVING_PATH } from "./settings";
+import { DRAIN_PATH, HEALTH_PATH, httpsClientTimeout, SERVING_PATH } from "./settings";
 import { base64Url, host, network, port } from "./syntax";
 
 interface ClientLimits {
@@ -76,7 +76,7 @@ export function renderIngressProxy(options: IngressProxyOptions): string {
   const firstRules = COUNT_CLIENT + (clientLimits ? clientRules(clientLimits, health) : health);
   const publicPort = port(options.publicHttpsPort, "publicHttpsPort");
 
-  return `${baseSections(options, proxyTimeouts, true, options.cpus)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
+  return `${baseSections(options, true, options.cpus)}${auditScriptFile ? auditSections(options, auditScriptFile) : ""}
 frontend http
   bind :${port(options.httpPort, "httpPort")}
 ${firstRules}${servingRules(options)}${acmeRule(options.acmeThumbprint)}${ROUTE_VARIABLES}  http-request return status 400 content-type text/plain string "The Host header is missing.\\n" unless { var(txn.host) -m len gt 0 }

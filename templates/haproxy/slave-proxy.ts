@@ -1,6 +1,6 @@
 import { CLIENTS_TABLE, COUNT_CLIENT } from "@drover/lib/haproxy";
 import { appRouting, baseSections, type EdgePaths, ROUTE_VARIABLES, UNKNOWN_HOST } from "./base";
-import { HEALTH_PATH, proxyTimeouts } from "./settings";
+import { HEALTH_PATH } from "./settings";
 import { port } from "./syntax";
 
 export interface SlaveProxyOptions extends EdgePaths {
@@ -15,7 +15,7 @@ export interface SlaveProxyOptions extends EdgePaths {
  * @throws Error that names an invalid value
  */
 export function renderSlaveProxy(options: SlaveProxyOptions): string {
-  return `${baseSections(options, proxyTimeouts, false, options.cpus)}
+  return `${baseSections(options, false, options.cpus)}
 frontend http
   bind :${port(options.httpPort, "httpPort")}
 ${COUNT_CLIENT}  monitor-uri ${HEALTH_PATH}
