@@ -166,7 +166,8 @@ describe("task limits", () => {
 });
 
 it("AppArmor has denied nothing", async () => {
-  const log = await guest.run("dmesg");
+  // The OOM killer's reports overwrite the ring buffer that `dmesg` reads.
+  const log = await guest.run("journalctl --quiet _TRANSPORT=kernel _TRANSPORT=audit");
   expect(log).toContain('apparmor="STATUS"');
   expect(log).not.toContain('apparmor="DENIED"');
 });
