@@ -52,16 +52,17 @@ export function aliasBackendName(alias: Alias): string {
 /** The 800 ms check interval bounds how long it takes to notice a new leader or an exited one. */
 export function aliasBackend(alias: Alias, domain: string): string {
   const login = alias.credentials && `Authorization "${basicHeader(alias.credentials)}"`;
+  const isMaster = alias.check === ELECTED_MASTER;
   const lines = [
     `backend ${aliasBackendName(alias)}`,
     ...(login ? [`http-request set-header ${login}`] : []),
-    ...(alias.check === ELECTED_MASTER ? FORMER_MASTER_PATHS : []),
+    ...(isMaster ? FORMER_MASTER_PATHS : []),
     ...(alias.prefersFirst ? ["balance first"] : ["option allbackups"]),
     "option httpchk",
     `http-check send meth GET uri ${urlPath(alias.check, "check path")} ver HTTP/1.1 hdr Host ${aliasHosts(alias, domain)[0]}${login ? ` hdr ${login}` : ""}`,
     "http-check expect status 200",
-    `default-server check inter ${alias.check === ELECTED_MASTER ? "800ms" : "2s"} downinter 800ms fall 1 rise 1 observe layer4 error-limit 1 on-error mark-down`,
-    ...serversWithFallback(alias.servers),
+    `default-server check inter ${isMaster ? "800ms" : "2s"} downinter 800ms fall 1 rise 1 observe layer4 error-limit 1 on-error mark-down`,
+    ...serversWithFallback(alias.servers, isMaster ? "leaderOnly" : "anyServer"),
   ];
   return `\n${lines.join("\n  ")}\n`;
 }

@@ -364,6 +364,26 @@ it("holds requests instead of returning 503 while all of a service's servers sta
   }
 });
 
+it("does not retry a request on a leader that crashed and returned as a standby", async () => {
+  const changes = async () => (await docker("logs", proxy)).match(/(?<=alias_mesos\/m1 is )(UP|DOWN)/g) ?? [];
+  await waitFor("the leader to be in service", async () => (await changes()).at(-1) !== "DOWN");
+  const leader = servers[1] as Server;
+  const { address, port } = leader.address() as AddressInfo;
+  leader.close();
+  leader.closeAllConnections();
+  elected = -1;
+  try {
+    const response = get("mesos", "/", { headers: { authorization: PASSWORD } });
+    await waitFor("the proxy to notice the crash", async () => (await changes()).at(-1) === "DOWN");
+    // The first request has been refused by the time that the proxy has responded to a later one.
+    await get("any", "/_drover/health");
+    leader.listen(port, address);
+    expect((await response).status).toBe(503);
+  } finally {
+    elected = 1;
+  }
+});
+
 it("reports unhealthy but keeps serving while no master is elected, then finds the new leader", async () => {
   const serving = async () => (await get("any", "/_drover/serving", { tls: false })).status;
   await waitFor("a proxy that serves", async () => (await serving()) === 200);
