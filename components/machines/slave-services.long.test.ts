@@ -244,6 +244,24 @@ describe("haproxy", () => {
     expect(await run("systemctl show --property=NRestarts --value haproxy")).toBe("0");
   });
 
+  // Closing a listening socket resets the connections that wait to be accepted.
+  it.each([
+    ["a first start", "systemctl stop haproxy; systemctl start haproxy"],
+    ["a handover", "systemctl restart haproxy"],
+  ])("keeps its listening sockets through a reload after %s", async (_, command) => {
+    const sockets = () =>
+      run(`ss -Hlte '( sport = ${slaveProxyPort} or sport = ${servicePort} )' | grep -o 'ino:[0-9]*' | sort`);
+    await run(command);
+    await served();
+    const before = await sockets();
+    marathon.change([...web(), testApp("/added", servicePort + 2, [task])]);
+    await served(servicePort + 2);
+    marathon.change(web());
+    await waitFor("the port to close", async () => (await request(servicePort + 2)).includes("ECONNREFUSED"));
+    expect(before).toContain("ino:");
+    expect(await sockets()).toBe(before);
+  });
+
   it("keeps the connections of a proxy that an earlier release's unit started", async () => {
     await apply({ ...partOf("haproxy"), units: { "haproxy.service": unitWithoutHandover } });
     await served();

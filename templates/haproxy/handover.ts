@@ -32,13 +32,14 @@ export function proxyHandover(args: HandoverArgs): { unit: string; script: Machi
     ...args,
     name: "haproxy",
     options: [...args.options, `--label=${startLabel}=${startId}`],
-    command: [...args.command(`${args.paths.socketDir}/master-${startId}.sock`), "-x", expanded("LISTENERS_FROM")],
+    command: args.command(`${args.paths.socketDir}/master-${startId}.sock`),
   });
   const unit = renderUnit(args, [
     `EnvironmentFile=-${variablesPath}`,
     ...(args.prepare ?? []).map((line) => `ExecStartPre=/bin/sh -c ${unitWord(line)}`),
     `ExecStartPre=${scriptPath} begin`,
-    `ExecStart=${run}`,
+    // Without braces, an empty variable adds no word. `-x /dev/null` would make every later reload bind new sockets.
+    `ExecStart=${run} $HANDOVER_OPTIONS`,
     `ExecStartPost=${scriptPath} commit`,
     `ExecStopPost=-${scriptPath} end`,
     "# The container outlives a restart. The Docker client would pass any other signal on to HAProxy.",
@@ -115,7 +116,7 @@ begin)
     id=\${socket##*/master-}
     case $containers in *"\${id%.sock}"*) ;; *) rm -f "$socket" ;; esac
   done
-  from=/dev/null
+  options=
   if [ -n "$current" ]; then
     # The saved state is as old as the last reload, and could mark working servers as down.
     state=$(mktemp "$routes/server-state.XXXXXX")
@@ -123,9 +124,9 @@ begin)
     chmod 644 "$state"
     mv -T "$state" "$routes/server-state"
     docker rename haproxy haproxy-previous
-    from=${paths.socketDir}/stats.sock
+    options="-x ${paths.socketDir}/stats.sock"
   fi
-  echo "LISTENERS_FROM=$from" >${variablesPath}
+  echo "HANDOVER_OPTIONS=$options" >${variablesPath}
   ;;
 commit)
   polls=0
@@ -136,13 +137,13 @@ commit)
     # The time that Docker needs to pull the image and create the container does not count.
     [ $((polls % 20)) = 0 ] && containers=$(list) && [ "$(field haproxy 2)" = running ] || continue
     deadline=\${deadline:-$(($(date +%s) + ${startSeconds}))}
-    if [ "$LISTENERS_FROM" != /dev/null ] && [ "$(date +%s)" -ge "$deadline" ]; then
+    if [ -n "$HANDOVER_OPTIONS" ] && [ "$(date +%s)" -ge "$deadline" ]; then
       echo "the new HAProxy did not serve within ${startSeconds} s; the previous one keeps serving" >&2
       exit 1
     fi
   done
   link
-  if [ "$LISTENERS_FROM" != /dev/null ]; then
+  if [ -n "$HANDOVER_OPTIONS" ]; then
     retire haproxy-previous
     # A predecessor that binds master.sock itself replaces the link if it was being reloaded.
     link
