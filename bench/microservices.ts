@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { exec, tryExec } from "../cli/host/exec";
@@ -49,6 +49,8 @@ async function startAround(images: Record<string, string>, folder: string): Prom
   const user = ["--env", "RABBITMQ_DEFAULT_USER=jobs", "--env", "RABBITMQ_DEFAULT_PASS=jobs"];
   // In memory, because slow disk confirmations would throttle the publisher.
   await start("broker", [...user, "--tmpfs", "/var/lib/rabbitmq"], rabbitmq);
+  // The file server does not run as the folder's owner.
+  chmodSync(folder, 0o755);
   const files = ["--volume", `${folder}:/srv/v2/apps/mywebservice:ro`];
   await start("marathon", files, mywebservice, "python3", "-m", "http.server", "--directory", "/srv", "8080");
   for (const worker of numbers(workers)) await start(`worker-${worker}`, addresses, rabbitworker);
