@@ -11,13 +11,21 @@ async function zonesOf({ frontDoor, outputs }: FaultCluster, app: string): Promi
   return running.map(({ host }) => outputs.machines.find(({ address }) => address === host)?.zone);
 }
 
-it("the database's zone loses power: the other zones take over without losing rows or files", async () => {
+it("the zone of the database and the leading master loses power: the other zones take over without losing rows or files", async () => {
   await underFault({
-    async inject(cluster) {
+    async inject(cluster, waitUntilHealthy) {
       expect(new Set(await zonesOf(cluster, Ledger.app)).size, "zones of two instances").toBe(2);
       const [zone] = await zonesOf(cluster, "postgis");
       const inZone = cluster.outputs.machines.filter((each) => each.zone === zone).map(({ hostname }) => hostname);
       expect(cluster.names("core").filter((name) => inZone.includes(name))).not.toEqual([]);
+      // The worst case: the next master does not report the slave as unreachable for ten minutes.
+      await until(`a leading master in the zone ${zone}`, 120, async () => {
+        const leader = await cluster.leader("mesos");
+        if (inZone.includes(leader)) return true;
+        await cluster.on(leader, "docker restart mesos-master");
+        await waitUntilHealthy();
+        return undefined;
+      });
       const slave = cluster.names("slave").find((name) => !inZone.includes(name)) ?? "";
       const file = "/mnt/gv0/zone-lost";
       await cluster.on(slave, `echo before > ${file}; sync ${file}`);

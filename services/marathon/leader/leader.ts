@@ -25,6 +25,7 @@ import { OfferMatcher } from "./offer-matcher";
 import { Proxies } from "./proxies";
 import { ReleaseList } from "./release-list";
 import { copiesOf } from "./reservations";
+import { SilentTasks } from "./silent-tasks";
 import { SpareVolumeRequests } from "./spare-volumes";
 import { VolumeLocks } from "./volume-locks";
 import { VolumeMoves } from "./volume-moves";
@@ -54,6 +55,7 @@ export class Leader implements LeaderContext {
   readonly queue = new LaunchQueue();
   readonly releases: ReleaseList = new ReleaseList(this);
   readonly leaving = new LeavingAgents();
+  readonly silentTasks: SilentTasks = new SilentTasks(this);
   readonly volumeLocks: VolumeLocks = new VolumeLocks(this);
   readonly moves: VolumeMoves = new VolumeMoves(this);
   readonly spares: SpareVolumeRequests = new SpareVolumeRequests(this);
@@ -179,9 +181,11 @@ export class Leader implements LeaderContext {
     const { events, log } = this;
     switch (event.type) {
       case "OFFERS":
+        for (const offer of event.offers.offers) this.silentTasks.heardOf(offer.agent_id.value);
         this.offers.onOffers(event.offers.offers);
         break;
       case "UPDATE":
+        this.silentTasks.heardOf(event.update.status.agent_id?.value);
         this.watch(this.onUpdate(event.update.status));
         break;
       case "MESSAGE": {

@@ -129,6 +129,57 @@ it("the successor of a task that failed Marathon's health check waits for it to 
   await expectHandover(first);
 });
 
+describe("when the holder's agent has not reregistered with a new master", () => {
+  async function loseAgent(): Promise<SimulatedTask> {
+    const first = await start({ id: "/db", container: external("vol-a") });
+    marathon.mesos.agents.delete(first.agentId);
+    marathon.mesos.recoveredAgents.add(first.agentId);
+    return first;
+  }
+  const kill = () => marathon.ok("DELETE", "/v2/apps/db/tasks");
+
+  it("a killed task is replaced after a grace period, and killed again if it returns", async () => {
+    const first = await loseAgent();
+    await kill();
+    await marathon.advance(25);
+    expect(marathon.mesos.live).toEqual([]);
+    await marathon.advance(15);
+    expect(marathon.mesos.live).toMatchObject([{ state: "TASK_RUNNING" }]);
+    marathon.mesos.recoveredAgents.clear();
+    await marathon.advance(31);
+    expect(first.state).toBe("TASK_KILLING");
+  });
+
+  it("a task that is not being killed keeps its volume", async () => {
+    const first = await loseAgent();
+    await marathon.ok("POST", "/v2/apps", { id: "/repair", container: byDriver("vol-a") });
+    await marathon.advance(60);
+    expect(marathon.mesos.tasks).toEqual([first]);
+  });
+
+  it("the agent's first offer restores the lock for as long as the task is stopping", async () => {
+    const first = await loseAgent();
+    marathon.mesos.agents.clear();
+    await kill();
+    await marathon.advance(42);
+    marathon.mesos.recoveredAgents.clear();
+    marathon.mesos.agents.add(first.agentId);
+    await marathon.advance(1);
+    marathon.mesos.agents.delete(first.agentId);
+    marathon.mesos.agents.add("agent-3");
+    await marathon.advance(90);
+    await expectHandover(first);
+  });
+
+  it("time without a master does not count", async () => {
+    const first = await loseAgent();
+    vi.spyOn(marathon.leader.framework, "reconcileTasks").mockRejectedValue(new Error("not subscribed"));
+    await kill();
+    await marathon.advance(60);
+    expect(marathon.mesos.tasks).toEqual([first]);
+  });
+});
+
 it.each([
   [0, 0],
   [0, 1],

@@ -4,7 +4,12 @@ import type { RunSpec } from "@drover/lib/marathon/model/run-spec";
 import type { VolumeHolder } from "@drover/lib/marathon/types";
 import { ownerOf } from "../placement/task-id";
 import type { LeaderContext } from "./context";
+import type { SilentTasks } from "./silent-tasks";
 import { isInactive } from "./timeouts";
+
+interface Context extends Pick<LeaderContext, "instances" | "definitions" | "state"> {
+  readonly silentTasks: SilentTasks;
+}
 
 /**
  * Keeps a task from launching while another task may still write to its block volume. The locks are derived from the
@@ -14,7 +19,7 @@ export class VolumeLocks {
   /** Running tasks without an instance, such as one that was expunged and came back. They are being killed. */
   private readonly strayTaskIds = new Set<string>();
 
-  constructor(private readonly context: Pick<LeaderContext, "instances" | "definitions" | "state">) {}
+  constructor(private readonly context: Context) {}
 
   /** Records the state of a task that belongs to no running instance. */
   noteStray(taskId: string, state: InstanceState): void {
@@ -44,8 +49,9 @@ export class VolumeLocks {
     return undefined;
   }
 
-  /** An unreachable task never reports its exit. Once it is inactive, the volume driver's lease fences it. */
+  /** An unreachable task never reports its exit. Once it is inactive or silent, the volume driver's lease fences it. */
   private mayWrite(instance: Instance): boolean {
+    if (this.context.silentTasks.has(instance)) return false;
     const strategy = this.context.state.root.specs.get(instance.appId)?.unreachableStrategy;
     return instance.state !== "RESERVED" && !isInactive(instance, strategy, Date.now());
   }

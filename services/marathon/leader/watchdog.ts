@@ -2,6 +2,7 @@ import type { CanaryManager } from "./canary-manager";
 import type { LeaderContext } from "./context";
 import type { InstanceTracker } from "./instance-tracker";
 import type { Proxies } from "./proxies";
+import type { SilentTasks } from "./silent-tasks";
 import { isDueForExpunge, overdue } from "./timeouts";
 import type { VolumeMoves } from "./volume-moves";
 
@@ -9,6 +10,7 @@ interface Context extends LeaderContext {
   readonly canaries: CanaryManager;
   readonly moves: VolumeMoves;
   readonly proxies: Proxies;
+  readonly silentTasks: SilentTasks;
   readonly tracker: InstanceTracker;
 }
 
@@ -31,9 +33,10 @@ export class Watchdog {
   }
 
   private tick(nowMs: number): void {
-    const { instances, killer, queue, controller, leaving, moves, proxies, canaries } = this.context;
+    const { instances, killer, queue, controller, leaving, moves, proxies, canaries, silentTasks } = this.context;
     proxies.tick(nowMs);
     killer.send(nowMs);
+    silentTasks.tick(nowMs);
     canaries.tick(nowMs);
     moves.tick(nowMs);
     if (leaving.expire(nowMs)) controller.advanceSoon();

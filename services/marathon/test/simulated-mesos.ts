@@ -25,6 +25,8 @@ export class SimulatedMesos {
   readonly tasks: SimulatedTask[] = [];
   /** Agents that make offers. */
   readonly agents = new Set(["agent-1", "agent-2"]);
+  /** Agents that have not reregistered after a master failover. Kills and reconciliations of their tasks are dropped. */
+  readonly recoveredAgents = new Set<string>();
   /** The zones of the agents that have one. */
   zones: Record<string, string> = {};
   /** Called before a task is added. */
@@ -39,7 +41,9 @@ export class SimulatedMesos {
 
   /** Tasks whose containers are running on a reachable agent. */
   get live(): SimulatedTask[] {
-    return this.tasks.filter(({ state }) => !isTerminal(state) && state !== "TASK_UNREACHABLE");
+    return this.tasks.filter(
+      ({ state, agentId }) => !isTerminal(state) && state !== "TASK_UNREACHABLE" && !this.recoveredAgents.has(agentId),
+    );
   }
 
   inState(wanted: TaskState): SimulatedTask[] {
@@ -72,6 +76,7 @@ export class SimulatedMesos {
   }
 
   report(taskId: string, agentId: string, state: TaskState, more: Partial<TaskStatus> = {}): void {
+    if (this.recoveredAgents.has(agentId)) return;
     const status = { task_id: { value: taskId }, agent_id: { value: agentId }, state, ...more };
     this.send({ type: "UPDATE", update: { status } });
   }
