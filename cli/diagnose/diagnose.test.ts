@@ -30,6 +30,14 @@ it("finds a state's secrets, except strings that also occur unencrypted", () => 
   expect(secretsIn(state)).toEqual(['pass"word', key, keyLine]);
 });
 
+it("decodes stored settings, so that secrets are found without their quotes and JSON stays valid", () => {
+  const config = secret({ "drover:cloud": '"docker"', "drover:password": '"swordfish"', other: '"not" "JSON"' });
+  const resources = [{ urn: "u", type: "t", inputs: { cloud: "docker", config } }];
+  const redact = withoutSecrets(secretsIn({ deployment: { resources } } as State));
+  expect(redact('{"docker":"swordfish"}')).toBe('{"docker":"(redacted)"}');
+  expect(redact('login swordfish, "not" "JSON"')).toBe("login (redacted), (redacted)");
+});
+
 it("redacts the variables and secrets of apps and jobs", () => {
   const app = {
     id: "/web",

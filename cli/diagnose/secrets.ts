@@ -12,6 +12,15 @@ function textsIn(value: unknown): string[] {
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
 }
 
+/** The state stores each setting as JSON. The quotes around a string are not part of the secret. */
+function unquoted(text: string): string {
+  try {
+    return text.startsWith('"') ? JSON.parse(text) : text;
+  } catch {
+    return text;
+  }
+}
+
 /** A secret and its significant lines, because a log may wrap or indent a key. */
 function partsOf(text: string): string[] {
   const lines = text.split("\n").map((line) => line.trim());
@@ -26,7 +35,7 @@ export function secretsIn(state: State): string[] {
     const { plaintext } = (value ?? {}) as { plaintext?: unknown };
     if (typeof value === "string") unencrypted.push(value);
     else if (typeof plaintext === "string") {
-      for (const part of textsIn(JSON.parse(plaintext)).flatMap(partsOf)) secret.add(part);
+      for (const part of textsIn(JSON.parse(plaintext)).map(unquoted).flatMap(partsOf)) secret.add(part);
     } else if (typeof value === "object" && value !== null) Object.values(value).forEach(visit);
   };
   visit(resourcesIn(state));
