@@ -160,6 +160,7 @@ export class Leader implements LeaderContext {
   private onSubscribed(id: string): void {
     this.watch(this.store.saveFrameworkId(id));
     this.killer.resend();
+    this.silentTasks.reset();
     this.interest.refresh();
     this.controller.advanceSoon();
     this.reconcile(0, this.settings.reconciliation_initial_delay);

@@ -31,6 +31,11 @@ export class SilentTasks {
     for (const inquiry of this.inquiries.values()) if (inquiry.agentId === agentId) inquiry.unanswered = 0;
   }
 
+  /** Call this after resubscribing. Answers may have been lost, and agents may have to find another master. */
+  reset(): void {
+    this.inquiries.clear();
+  }
+
   tick(nowMs: number): void {
     const { instances, definitions } = this.context;
     const earlier = this.inquiries;
@@ -41,14 +46,14 @@ export class SilentTasks {
       if (!definition || !mayHaveBlockVolume(definition)) continue;
       const inquiry = earlier.get(taskId) ?? { agentId, dueMs: nowMs + intervalMs, unanswered: 0 };
       this.inquiries.set(taskId, inquiry);
-      if (nowMs < inquiry.dueMs) continue;
-      inquiry.dueMs = nowMs + intervalMs;
-      void this.ask(instance, inquiry);
+      if (nowMs >= inquiry.dueMs) void this.ask(instance, inquiry);
     }
   }
 
   private async ask(instance: Instance, inquiry: Inquiry): Promise<void> {
     const { framework, log } = this.context;
+    // One request at a time, or a stalled master would accept several at once.
+    inquiry.dueMs = Number.POSITIVE_INFINITY;
     try {
       await framework.reconcileTasks([instance]);
       if (++inquiry.unanswered === maxUnanswered)
@@ -57,5 +62,6 @@ export class SilentTasks {
       // Without a master, no agent can reregister.
       inquiry.unanswered = 0;
     }
+    inquiry.dueMs = Date.now() + intervalMs;
   }
 }

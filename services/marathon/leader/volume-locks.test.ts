@@ -171,6 +171,24 @@ describe("when the holder's agent has not reregistered with a new master", () =>
     await expectHandover(first);
   });
 
+  it("the grace period starts again with each new master", async () => {
+    const first = await loseAgent();
+    await kill();
+    await marathon.advance(25);
+    marathon.mesos.driver?.start();
+    await marathon.advance(25);
+    expect(marathon.mesos.tasks).toEqual([first]);
+  });
+
+  it("a stalled master's time does not count", async () => {
+    const first = await loseAgent();
+    const stall = new Promise<void>((resolve) => setTimeout(resolve, 40_000));
+    vi.spyOn(marathon.leader.framework, "reconcileTasks").mockReturnValue(stall);
+    await kill();
+    await marathon.advance(50);
+    expect(marathon.mesos.tasks).toEqual([first]);
+  });
+
   it("time without a master does not count", async () => {
     const first = await loseAgent();
     vi.spyOn(marathon.leader.framework, "reconcileTasks").mockRejectedValue(new Error("not subscribed"));
