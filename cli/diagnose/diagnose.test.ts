@@ -38,6 +38,13 @@ it("decodes stored settings, so that secrets are found without their quotes and 
   expect(redact('login swordfish, "not" "JSON"')).toBe("login (redacted), (redacted)");
 });
 
+it("redacts a stored setting in JSON that is nested in a JSON log line", () => {
+  const resources = [{ urn: "u", type: "t", inputs: { config: secret([JSON.stringify('pass"word')]) } }];
+  const redact = withoutSecrets(secretsIn({ deployment: { resources } } as State));
+  const line = (password: string) => JSON.stringify({ body: JSON.stringify({ password }) });
+  expect(redact(line('pass"word'))).toBe(line("(redacted)"));
+});
+
 it("redacts the variables and secrets of apps and jobs", () => {
   const app = {
     id: "/web",

@@ -13,11 +13,11 @@ function textsIn(value: unknown): string[] {
 }
 
 /** The state stores each setting as JSON. The quotes around a string are not part of the secret. */
-function unquoted(text: string): string {
+function unquoted(text: string): string[] {
   try {
-    return text.startsWith('"') ? JSON.parse(text) : text;
+    return text.startsWith('"') ? [JSON.parse(text), text.slice(1, -1)] : [text];
   } catch {
-    return text;
+    return [text];
   }
 }
 
@@ -35,7 +35,7 @@ export function secretsIn(state: State): string[] {
     const { plaintext } = (value ?? {}) as { plaintext?: unknown };
     if (typeof value === "string") unencrypted.push(value);
     else if (typeof plaintext === "string") {
-      for (const part of textsIn(JSON.parse(plaintext)).map(unquoted).flatMap(partsOf)) secret.add(part);
+      for (const part of textsIn(JSON.parse(plaintext)).flatMap(unquoted).flatMap(partsOf)) secret.add(part);
     } else if (typeof value === "object" && value !== null) Object.values(value).forEach(visit);
   };
   visit(resourcesIn(state));
