@@ -1,5 +1,6 @@
 import { rmSync } from "node:fs";
 import { readIfExists } from "../cli/host/files";
+import { withoutProgressDots } from "../cli/pulumi/update";
 
 /** A line of Pulumi's log, and when it appeared. */
 export interface LogLine {
@@ -29,7 +30,7 @@ const finishedStep = /^ *[+~-]{1,2} +\S*:(\S+) (\S+) ([a-z]+ed(?: [a-z]+)?) \(([
 /** A table of the finished steps by resource type and operation. Steps overlap, so their sum exceeds the duration. */
 export function profileOf(lines: readonly LogLine[]): string[][] {
   const steps = lines.flatMap(({ seconds: end, text }) => {
-    const [, type, name, operation, took] = finishedStep.exec(text) ?? [];
+    const [, type, name, operation, took] = finishedStep.exec(withoutProgressDots(text)) ?? [];
     return took ? [{ kind: `${type} ${operation}`, name, took: Number(took), start: end - Number(took), end }] : [];
   });
   steps.sort((a, b) => a.start - b.start);

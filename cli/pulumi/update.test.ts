@@ -23,6 +23,10 @@ it("summarizes an update's progress in one line", () => {
   expect(progressOf(`${begun} +  drover:index:ClusterReady ready created (5s) \n`)).toBe("3 done");
 });
 
+it("counts a step that Pulumi prints on the line of its progress dots", () => {
+  expect(progressOf(`${begun}@ updating.... +  drover:index:ClusterReady ready created (5s) \n`)).toBe("3 done");
+});
+
 it("keeps the diagnostics and counts of the preview and the update, and omits successful steps", () => {
   const preview = "Previewing update (local):\n +  docker:index:Container ops100 create \nPolicies:\n    drover\n\n";
   const end = "Resources:\n    + 2 created\n";

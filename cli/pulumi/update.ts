@@ -15,12 +15,18 @@ export function updateLog(stack: string): string {
   return join(stateDir, `update-${stack}.log`);
 }
 
+/** Pulumi prints "@ updating...." concurrently with its rows, so a row sometimes continues that line. */
+export function withoutProgressDots(printed: string): string {
+  return printed.replace(/^@ [a-z ]+\.+/gm, "");
+}
+
 /** Matches " +  docker:index:Container ops100 created (1s)" and the resource's status message. */
 const row = /^ *[+~-]{1,2} +\S+ (\S+) ([a-z ]+) \([\d.]+s\) ?(.*)$/gm;
 
 /** Summarizes Pulumi's output as "31 done; ready: waiting for slaves". Empty before the first step. */
 export function progressOf(printed: string): string {
-  const rows = [...printed.matchAll(row)].map(([, name = "", state = "", text = ""]) => ({ name, state, text }));
+  const matches = [...withoutProgressDots(printed).matchAll(row)];
+  const rows = matches.map(([, name = "", state = "", text = ""]) => ({ name, state, text }));
   const isRunning = ({ state }: { state: string }) => /ing( |$)/.test(state);
   const done = rows.filter((each) => !isRunning(each));
   const waiting = rows.filter((each) => isRunning(each) && !done.some(({ name }) => name === each.name));

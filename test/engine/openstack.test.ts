@@ -59,7 +59,7 @@ describe("OpenStack, with the real CLI and the policy pack", async () => {
 
   it("adding a slave creates one instance, its configuration and its drain", async () => {
     project.configure(withSlaves(4));
-    const { ok, output } = await project.run("preview");
+    const { ok, output } = await project.run("preview", "--suppress-progress");
     expect(ok, output).toBe(true);
     const steps = output.match(/^ [+~-]+ .*$/gm)?.filter((line) => !line.includes("pulumi:pulumi:Stack")) ?? [];
     const changes = steps.filter((line) => / (create|delete|replace|update)/.test(line));

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { withoutProgressDots } from "../../../cli/pulumi/update";
 import { type CommandResult, succeeded } from "./cli";
 
 /** " +-  docker:index:Container zookeeper-ops100 replaced (3s)" */
@@ -6,7 +7,7 @@ const done = /^ *[+~-]{1,2} +(?:docker:index|pulumi:providers):(\w+) (\S+) ([a-z
 
 /** An update's changes to Docker resources and providers, such as `updated Container zookeeper-ops100`. */
 export function changesIn(output: string): string[] {
-  return [...output.matchAll(done)]
+  return [...withoutProgressDots(output).matchAll(done)]
     .map(([, type, name, what]) => `${what} ${type} ${name}`)
     .filter((change) => !/^\w+ing /.test(change))
     .sort();
