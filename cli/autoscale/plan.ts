@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseUrn, settingsType } from "../../stacks/cluster-resources";
+import { withSetting } from "../../stacks/file/setting";
 import type { PreviewStep } from "../cluster/slave-volumes";
-import { editSettings, environmentText, withSetting } from "../config/edit";
+import { editSettings, environmentText } from "../config/edit";
 import { ExecError } from "../host/exec";
 import { withTemporaryFolder } from "../host/files";
 import { previewSteps } from "../pulumi/preview";

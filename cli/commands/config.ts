@@ -2,22 +2,15 @@ import { nearest } from "@drover/lib/nearest";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { stackFile } from "../../stacks/configuration-error";
 import { isRecord, valueIn } from "../../stacks/file/edit";
+import { formatKey, type Key, parseKey } from "../../stacks/file/keys";
 import { readStackFile } from "../../stacks/file/read";
+import { isEncrypted, mapSecrets, writtenSetting } from "../../stacks/file/setting";
 import { parseTree, type Tree } from "../../stacks/file/tree";
 import { configuration, knownKeys, schemaAt } from "../../stacks/schema";
 import { isSecretSetting } from "../../stacks/secret-settings";
 import { converted } from "../../stacks/spellings";
 import { environmentOption, examples } from "../command-line";
-import {
-  type Change,
-  editSettings,
-  environmentText,
-  isEncrypted,
-  mapSecrets,
-  readSetting,
-  writtenSetting,
-} from "../config/edit";
-import { formatKey, type Key, parseKey } from "../config/key";
+import { type Change, editSettings, environmentText, readSetting } from "../config/edit";
 import { readValue } from "../terminal/ask";
 
 interface EditOptions {

@@ -35,5 +35,5 @@ async function pin(environment: string): Promise<void> {
     );
     return;
   }
-  await pinImages(configFile(environment));
+  await pinImages(environment, configFile(environment));
 }

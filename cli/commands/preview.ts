@@ -62,7 +62,7 @@ async function preview(stack: string, options: PreviewOptions): Promise<number> 
   ];
   // With permission for every loss, the provider lets the preview finish and show all changes.
   const names = [...named, ...losses.map(({ name }) => name)];
-  const run = () => withDeleteData(configFile(stack), names, (more) => runPulumi([...args, ...more]));
+  const run = () => withDeleteData(stack, configFile(stack), names, (more) => runPulumi([...args, ...more]));
   if (!state) say(`${stack}: the cluster does not exist yet`);
   const { code, plan } = await withMachinePlan(() => (state ? run() : withScratchStack(stack, run)));
   process.stdout.write(plan);

@@ -1,10 +1,11 @@
 import type { Command } from "commander";
 import { stepsOfRotation } from "../../operations/rotation/steps";
 import { stackFile } from "../../stacks/configuration-error";
+import { writtenSetting } from "../../stacks/file/setting";
 import { withCluster } from "../cluster/cluster";
 import { runningOutputs } from "../cluster/outputs";
 import { environmentArgument, examples, exitsWith } from "../command-line";
-import { type Change, editSettings, environmentText, writtenSetting } from "../config/edit";
+import { type Change, editSettings, environmentText } from "../config/edit";
 import { exportState } from "../pulumi/deployment";
 import { withStackLock } from "../pulumi/lock";
 import { stackEnvironment } from "../pulumi/stack";

@@ -141,7 +141,7 @@ async function update(stack: string, options: UpOptions): Promise<number> {
   say(`${stack}: pulumi up`);
   if (replaced) say(`${stack}: ${nameOf(replaced)} is recreated, as \`drover replace\` requested`);
   const args = [...updateArgs(environment, hasCustomProgram()), ...replaceArgs(replaced), ...replaceArgs(loadBalancer)];
-  const code = await withDeleteData(configFile(stack), [...deleteData, ...decision.names], (more) =>
+  const code = await withDeleteData(stack, configFile(stack), [...deleteData, ...decision.names], (more) =>
     runUpdate(stack, [...args, ...more]),
   );
   const isRefused = code !== 0 && !(await hasChangedSince(stack, repaired));

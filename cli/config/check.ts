@@ -1,10 +1,9 @@
 import { checkDefinitions } from "../../components/apps/check-definitions";
 import { ConfigurationError, stackFile } from "../../stacks/configuration-error";
 import { environmentOf } from "../../stacks/environment";
-import { fullKey } from "../../stacks/file/keys";
+import { fullKey, type Key } from "../../stacks/file/keys";
 import { readEnvironmentFile } from "../../stacks/reader";
 import { decryptSetting } from "./decrypt";
-import type { Key } from "./key";
 
 export interface Edit {
   /** The environment file's text. */

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { readStackFile } from "../../stacks/file/read";
 import { parseReference, pinImages, pinned } from "./pin";
 
 const digest = `sha256:${"ab".repeat(32)}`;
@@ -65,13 +66,25 @@ describe("pinning an environment file", () => {
 
   it("adds the digests and keeps everything else", async () => {
     const { file, text } = environmentWith(`    haproxy: ${host}/team/app:1.2 # patched\n`);
-    await pinImages(file);
+    await pinImages("test", file);
     expect(readFileSync(file, "utf8")).toBe(text.replace(":1.2", `:1.2@${digest}`));
+  });
+
+  it.each([
+    ["a key without its namespace", (image) => `config:\n  images:\n    haproxy: ${image}\n`],
+    ["JSON text", (image) => `config:\n  drover:images: '{"haproxy":"${image}"}'\n`],
+    ["a merge key", (image) => `config:\n  <<: { drover:images: { haproxy: "${image}" } }\n`],
+  ])("finds the images in %s", async (_, textWith) => {
+    const { file } = environmentWith("");
+    writeFileSync(file, textWith(`${host}/team/app:1.2`));
+    await pinImages("test", file);
+    const { config } = readStackFile("test", readFileSync(file, "utf8"));
+    expect(JSON.parse(config["drover:images"])).toEqual({ haproxy: `${host}/team/app:1.2@${digest}` });
   });
 
   it("writes nothing when one image cannot be pinned", async () => {
     const { file, text } = environmentWith(`    haproxy: ${host}/team/app:1.2\n    bind: ${host}/team/app:9\n`);
-    await expect(pinImages(file)).rejects.toThrow(/app:9 cannot be pinned.*\n.* was not changed/);
+    await expect(pinImages("test", file)).rejects.toThrow(/app:9 cannot be pinned.*\n.* was not changed/);
     expect(readFileSync(file, "utf8")).toBe(text);
   });
 });

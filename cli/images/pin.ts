@@ -1,6 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
-import { isMap, isScalar, parseDocument } from "yaml";
-import { setIn } from "../../stacks/file/edit";
+import { isRecord } from "../../stacks/file/edit";
+import { isEncrypted, withSetting, writtenSetting } from "../../stacks/file/setting";
 
 /** Timeout of one request to a registry, in milliseconds. */
 const answerTimeoutMs = 20_000;
@@ -94,17 +94,19 @@ export async function pinned(text: string): Promise<string> {
  * Adds the current digest to every reference under `drover:images` in an environment file.
  * @throws Error that lists every reference that could not be pinned; the file is then unchanged
  */
-export async function pinImages(file: string): Promise<void> {
+export async function pinImages(stack: string, file: string): Promise<void> {
   const text = await readFile(file, "utf8");
-  const document = parseDocument(text);
-  const images = document.getIn(["config", "drover:images"]);
-  if (!isMap(images)) throw new Error(`cannot pin images: drover:images in ${file} must be written as a YAML mapping`);
-  const references = images.items.flatMap(({ value }) => (isScalar(value) ? [value] : []));
+  const images = writtenSetting(text, ["images"]);
+  if (!isRecord(images) || isEncrypted(images))
+    throw new Error(`cannot pin images: drover:images in ${file} must be an unencrypted mapping`);
+  const references = Object.entries(images).filter(([, reference]) => !isEncrypted(reference));
   const problems: string[] = [];
+  let edited = text;
   await Promise.all(
-    references.map(async (reference) => {
+    references.map(async ([name, reference]) => {
       try {
-        reference.value = await pinned(String(reference.value));
+        const withDigest = await pinned(String(reference));
+        edited = withSetting(stack, edited, ["images", name], withDigest);
       } catch (error) {
         problems.push((error as Error).message);
       }
@@ -112,12 +114,5 @@ export async function pinImages(file: string): Promise<void> {
   );
   if ((await readFile(file, "utf8")) !== text) problems.push("the file was edited meanwhile; run the command again");
   if (problems.length > 0) throw new Error(`${problems.sort().join("\n")}\n${file} was not changed.`);
-  const entries = images.items.flatMap(({ key, value }) =>
-    isScalar(value) ? [[String(key), value.value] as const] : [],
-  );
-  const path = ["config", "drover:images"];
-  await writeFile(
-    file,
-    entries.reduce((edited, [name, value]) => setIn(edited, [...path, name], value), text),
-  );
+  await writeFile(file, edited);
 }

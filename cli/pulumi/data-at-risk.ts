@@ -66,10 +66,12 @@ export async function dataAtRisk(
     say(`${stack}: checking whether the update affects persistent volumes`);
     // Without the permission, the provider would reject the preview.
     const names = known.map(({ name }) => name);
-    preview = withDeleteData(configFile(stack), names, (more) => previewSteps(stack, [...args, ...more])).catch(() => {
-      say(`${stack}: the preview failed, so persistent volumes are checked during the update instead`);
-      return undefined;
-    });
+    preview = withDeleteData(stack, configFile(stack), names, (more) => previewSteps(stack, [...args, ...more])).catch(
+      () => {
+        say(`${stack}: the preview failed, so persistent volumes are checked during the update instead`);
+        return undefined;
+      },
+    );
     return preview;
   };
   const recorded = recordedWorkloads(resources);

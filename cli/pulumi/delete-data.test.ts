@@ -13,8 +13,9 @@ it.each([
   ["no policy", "", {}, []],
   ["a map", "  drover:policy:\n    maximumSlaves: 7\n    deleteData: [app:/db]\n", { maximumSlaves: 7 }, ["app:/db"]],
   ["JSON text", `  drover:policy: '{"maximumSlaves":7}'\n`, { maximumSlaves: 7 }, []],
+  ["a merge key", "  <<: { drover:policy: { maximumSlaves: 7 } }\n", { maximumSlaves: 7 }, []],
 ])("adds names to a file with %s and keeps everything else", (_, policy, kept, listed) => {
-  expect(parse(addDeleteData(file(policy), ["slave:slave-001"]))).toEqual({
+  expect(parse(addDeleteData("test", file(policy), ["slave:slave-001"]), { merge: true })).toEqual({
     encryptionsalt: "v1:abc",
     config: { "drover:slaves": 2, "drover:policy": { ...kept, deleteData: [...listed, "slave:slave-001"] } },
   });
@@ -26,7 +27,7 @@ it("never writes the user's file, and deletes its copy after a failed run", asyn
   const own = join(folder, "Pulumi.test.yaml");
   writeFileSync(own, file(""));
   let copy = "";
-  const run = withDeleteData(own, ["volume:postgis"], async (args) => {
+  const run = withDeleteData("test", own, ["volume:postgis"], async (args) => {
     copy = args[1] ?? "";
     expect(readFileSync(copy, "utf8")).toContain("volume:postgis");
     expect(readFileSync(own, "utf8")).toBe(file(""));
@@ -38,7 +39,7 @@ it("never writes the user's file, and deletes its copy after a failed run", asyn
 
 it.each(["postgis", "volume:*", "app:db", "slave:", "tape:a"])("rejects %s in drover:policy.deleteData", (name) => {
   const yaml = readFileSync("stacks/Pulumi.ci.yaml", "utf8");
-  expect(() => environmentIn("ci", addDeleteData(yaml, [name as never]))).toThrow(/deleteData.*volume:<name>/);
+  expect(() => environmentIn("ci", addDeleteData("ci", yaml, [name as never]))).toThrow(/deleteData.*volume:<name>/);
 });
 
 it("permits only the named data, and with confirmRemoval everything except apps and the shared volume", () => {

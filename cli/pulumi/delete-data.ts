@@ -1,22 +1,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { isNode, parseDocument } from "yaml";
 import type { DataName } from "../../stacks/delete-data";
-import { fullKey } from "../../stacks/file/keys";
+import { withSetting, writtenSetting } from "../../stacks/file/setting";
 import { withTemporaryFolder } from "../host/files";
 
 /** The text of an environment file with more names in `drover:policy.deleteData`. */
-export function addDeleteData(yaml: string, names: readonly DataName[]): string {
-  const document = parseDocument(yaml);
-  const keys = Object.keys(document.toJS()?.config ?? {});
-  const path = ["config", keys.find((key) => fullKey(key) === "drover:policy") ?? "drover:policy"];
-  const node: unknown = document.getIn(path, true);
-  const value: unknown = isNode(node) ? node.toJS(document) : undefined;
-  // `pulumi config set` without `--path` stores a map as JSON text.
-  const policy = (typeof value === "string" ? JSON.parse(value) : value) as { deleteData?: string[] } | undefined;
-  const deleteData = [...new Set([...(policy?.deleteData ?? []), ...names])];
-  document.setIn(path, document.createNode({ ...policy, deleteData }));
-  return document.toString();
+export function addDeleteData(stack: string, yaml: string, names: readonly DataName[]): string {
+  const key = ["policy", "deleteData"] as const;
+  const listed = [writtenSetting(yaml, key) ?? []].flat();
+  return withSetting(stack, yaml, key, [...new Set([...listed, ...names])]);
 }
 
 /**
@@ -26,6 +18,7 @@ export function addDeleteData(yaml: string, names: readonly DataName[]): string 
  * @param run receives the arguments to add to `pulumi up` or `pulumi preview`
  */
 export async function withDeleteData<Result>(
+  stack: string,
   file: string,
   names: readonly DataName[],
   run: (args: readonly string[]) => Promise<Result>,
@@ -33,7 +26,7 @@ export async function withDeleteData<Result>(
   if (names.length === 0) return run([]);
   return withTemporaryFolder("config", (folder) => {
     const copy = join(folder, basename(file));
-    writeFileSync(copy, addDeleteData(readFileSync(file, "utf8"), names));
+    writeFileSync(copy, addDeleteData(stack, readFileSync(file, "utf8"), names));
     return run(["--config-file", copy]);
   });
 }

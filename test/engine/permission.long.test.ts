@@ -16,7 +16,9 @@ it("gives a delete the permission of the current run, and never that of an earli
   expect(await up()).toMatchObject({ ok: true });
 
   const file = join(project.folder, "stacks", "Pulumi.ci.yaml");
-  expect(await withDeleteData(file, ["volume:data"], (args) => up(...replace, ...args))).toMatchObject({ ok: true });
+  expect(await withDeleteData("ci", file, ["volume:data"], (args) => up(...replace, ...args))).toMatchObject({
+    ok: true,
+  });
   expect(await project.run("destroy", "--yes", "--skip-preview", "--target", urn)).toMatchObject(refusal("destroy"));
   expect(await up(...replace)).toMatchObject(refusal("update"));
 
