@@ -87,7 +87,7 @@ function buildIfMissing(spec: ImageSpec, reference: string, note: Note): Promise
   });
 }
 
-/** Groups recipes into sequences that can run in parallel. Images with the same download run in turn, to share its layer. */
+/** Groups builds into sequences that can run in parallel. Images with the same download run in turn, to share its layer. */
 export function buildSequences(specs: readonly ImageSpec[]): ImageSpec[][] {
   const sequences = new Map<unknown, ImageSpec[]>();
   for (const spec of specs) {

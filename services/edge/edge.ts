@@ -1,4 +1,6 @@
-import { dirname } from "node:path";
+import { readFile, rename, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { VIP_LIST } from "@drover/lib/haproxy";
 import type { Logger } from "@drover/lib/log";
 import { MarathonClient } from "@drover/lib/marathon/client";
 import { EventStream } from "@drover/lib/marathon/event-stream";
@@ -6,7 +8,6 @@ import { EventBatcher } from "./event-batcher";
 import type { Haproxy } from "./haproxy/haproxy";
 import type { OldWorkers } from "./haproxy/old-workers";
 import type { RouteCache } from "./haproxy/route-cache";
-import { writeVipList } from "./haproxy/vip-list";
 import { ownAddresses } from "./host-addresses";
 import { MarathonApps } from "./marathon-apps";
 import type { Reporter } from "./reporter";
@@ -14,7 +15,7 @@ import { isPublic } from "./routes/app-routes";
 import type { ReadApp } from "./routes/read-app";
 import { insideTable, routeReport } from "./routes/report";
 import { type RouteTable, routeTable } from "./routes/route-table";
-import type { Problem } from "./routes/types";
+import type { AppRoutes, Problem } from "./routes/types";
 import type { Settings } from "./settings";
 import type { Status } from "./status";
 
@@ -177,4 +178,19 @@ export class Edge {
     }
     this.reported = texts;
   }
+}
+
+/**
+ * Lists the VIPs that are IP addresses for the slave, which redirects each to HAProxy. The edge itself may not change
+ * the firewall. Every write reloads the slave's rules, so an unchanged list is not written.
+ */
+async function writeVipList(folder: string, apps: readonly AppRoutes[]): Promise<void> {
+  const lines = apps
+    .flatMap(({ virtual = [] }) => virtual)
+    .flatMap(({ claim, port }) => (claim.name === undefined ? [`${claim.address} ${port}\n`] : []));
+  const list = [...new Set(lines)].sort().join("");
+  const path = join(folder, VIP_LIST);
+  if (list === (await readFile(path, "utf8").catch(() => ""))) return;
+  await writeFile(`${path}.new`, list);
+  await rename(`${path}.new`, path);
 }

@@ -29,7 +29,7 @@ const bootDevice = { bootIndex: 0, deleteOnTermination: true };
  * The machines' root disks: the image, or a volume that is created from it and that Nova deletes with the machine.
  *
  * Nova waits three minutes for a volume that it creates (`block_device_allocate_retries`), and Cinder converts the image
- * anew for each encrypted one. Many new machines at once can miss that deadline, so with `createBootVolumes` the stack
+ * again for each encrypted one. Many new machines at once can miss that deadline, so with `createBootVolumes` the stack
  * creates their volumes. Pulumi cannot replace a volume because its machine is replaced, so Nova still creates those of
  * replacements, which are few at a time.
  */

@@ -72,7 +72,7 @@ function marathonReply({ slaves, upstreamMarathon }: MockState, path: string): R
 
 /**
  * Stands in for an SSH connection into a cluster. Its tunnels stay in memory, so no address is ever contacted.
- * @param state read anew for every request
+ * @param state read again for every request
  * @param log receives the commands, the bodies of requests, and the paths of deletions
  */
 export function mockConnection(state: () => MockState, log: (line: string) => void = () => {}): SshConnection {

@@ -161,7 +161,7 @@ export class InstanceTracker {
   }
 
   /**
-   * Notes that an instance's volumes are offered under another agent id. An agent that registers anew keeps its volumes,
+   * Notes that an instance's volumes are offered under another agent id. An agent that registers again keeps its volumes,
    * but not its tasks, and Mesos never reports the end of those that were unreachable.
    */
   async followAgent(instance: Instance, agentId: string): Promise<void> {

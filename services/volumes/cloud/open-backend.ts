@@ -1,8 +1,8 @@
+import { realpath } from "node:fs/promises";
 import { BadRequest } from "../bad-request";
 import { rescan } from "../kernel/rescan";
 import type { Settings } from "../settings";
 import { AzureDiskBackend } from "./azuredisk/azuredisk-backend";
-import { diskAtLun } from "./azuredisk/disk-at-lun";
 import type { Backend, CloudSnapshot, CloudVolume } from "./backend";
 import { CinderBackend } from "./cinder/cinder-backend";
 import { diskBySerial } from "./cinder/disk-by-serial";
@@ -61,7 +61,7 @@ export async function openBackend(settings: Settings): Promise<Backend> {
       management,
       machine,
       cluster,
-      deviceOf: (lun) => diskAtLun(lun),
+      deviceOf: diskAtLun,
       rescan: (device) => rescan(device),
     });
   }
@@ -83,4 +83,13 @@ export async function openBackend(settings: Settings): Promise<Backend> {
     // The hypervisor announces the new size of a virtio disk (/dev/vd*); a SCSI disk needs a rescan.
     rescan: async (device) => device.startsWith("/dev/sd") && rescan(device),
   });
+}
+
+/** Azure's data disk at a LUN, by udev's links for SCSI and NVMe. Names such as /dev/sdc depend on the order of attachment. */
+async function diskAtLun(lun: number): Promise<string | undefined> {
+  for (const link of [`/dev/disk/azure/scsi1/lun${lun}`, `/dev/disk/azure/data/by-lun/${lun}`]) {
+    const found = await realpath(link).catch(() => undefined);
+    if (found) return found;
+  }
+  return undefined;
 }
