@@ -82,6 +82,14 @@ describe("pinning an environment file", () => {
     expect(JSON.parse(config["drover:images"])).toEqual({ haproxy: `${host}/team/app:1.2@${digest}` });
   });
 
+  it("pins an image and its alias", async () => {
+    const { file } = environmentWith(`    haproxy: &image ${host}/team/app:1.2\n    bind: *image\n`);
+    await pinImages("test", file);
+    const { config } = readStackFile("test", readFileSync(file, "utf8"));
+    const reference = `${host}/team/app:1.2@${digest}`;
+    expect(JSON.parse(config["drover:images"])).toEqual({ haproxy: reference, bind: reference });
+  });
+
   it("writes nothing when one image cannot be pinned", async () => {
     const { file, text } = environmentWith(`    haproxy: ${host}/team/app:1.2\n    bind: ${host}/team/app:9\n`);
     await expect(pinImages("test", file)).rejects.toThrow(/app:9 cannot be pinned.*\n.* was not changed/);

@@ -101,18 +101,17 @@ export async function pinImages(stack: string, file: string): Promise<void> {
     throw new Error(`cannot pin images: drover:images in ${file} must be an unencrypted mapping`);
   const references = Object.entries(images).filter(([, reference]) => !isEncrypted(reference));
   const problems: string[] = [];
-  let edited = text;
-  await Promise.all(
-    references.map(async ([name, reference]) => {
-      try {
-        const withDigest = await pinned(String(reference));
-        edited = withSetting(stack, edited, ["images", name], withDigest);
-      } catch (error) {
-        problems.push((error as Error).message);
-      }
-    }),
+  const withDigests = await Promise.all(
+    references.map(([, reference]) =>
+      pinned(String(reference)).catch(({ message }: Error) => void problems.push(message)),
+    ),
   );
   if ((await readFile(file, "utf8")) !== text) problems.push("the file was edited meanwhile; run the command again");
   if (problems.length > 0) throw new Error(`${problems.sort().join("\n")}\n${file} was not changed.`);
+  // Backwards, because an anchor can change only after its aliases.
+  const edited = references.reduceRight(
+    (later, [name], index) => withSetting(stack, later, ["images", name], withDigests[index]),
+    text,
+  );
   await writeFile(file, edited);
 }

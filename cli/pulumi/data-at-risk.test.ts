@@ -136,6 +136,7 @@ it("lists a replaced slave only if its persistent volumes are named or cannot mo
   vi.mocked(previewSteps).mockResolvedValue([step]);
   expect(await namesAtRisk(group, group)).toEqual([]);
   expect(stderr).toMatch(/slave-000: the persistent volumes "data" of app \/shop\/db .* will move/);
+  expect(await namesAtRisk(group, group, ["slave:slave-001"])).toEqual([]);
   expect(await namesAtRisk(group, group, ["slave:slave-000"])).toEqual(["slave:slave-000"]);
   unreachable = slaves[0].address;
   expect(await lossesOf(group, group)).toEqual([

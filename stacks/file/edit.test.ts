@@ -85,3 +85,8 @@ it("any text is read back as it was set, and deleting it restores the file", () 
     { seed: 1, numRuns: 30 },
   );
 });
+
+it.each(["\n", "\r\n"])("adds a key after the blank lines that a block scalar keeps, with the line break %j", (end) => {
+  const text = ["a:", "  b: |+", "    text", "", "c: 1", ""].join(end);
+  expect(setIn(text, ["a", "d"], 2)).toBe(text.replace("c: 1", `  d: 2${end}c: 1`));
+});

@@ -133,7 +133,10 @@ function endOf(text: string, place: Place): number {
   const [key, node] = [keyAt(place), nodeAt(place)];
   if (key && isEmpty(node)) return afterColon(text, key);
   if (isCollection(node) && !node.flow) return endOf(text, lastOf(node));
-  return text.slice(0, node?.range?.[1]).trimEnd().length;
+  const throughValue = text.slice(0, node?.range?.[1]);
+  // The blank lines after `|+` and `>+` are part of the value.
+  const keepsLines = isBlock(node) && /^[|>]\d?\+/.test(text.slice(node?.range?.[0]));
+  return (keepsLines ? throughValue.replace(/\r?\n$/, "") : throughValue.trimEnd()).length;
 }
 
 const spliced = (text: string, start: number, end: number, part: string): string =>
