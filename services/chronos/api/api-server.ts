@@ -10,9 +10,11 @@ import { metricsHandler } from "@drover/lib/http/metrics";
 import { HttpError, json, text } from "@drover/lib/http/reply";
 import { originForm, Router } from "@drover/lib/http/router";
 import type { Logger } from "@drover/lib/log";
+import { isZookeeperError } from "@drover/lib/zookeeper/errors";
 import { jobActions } from "../leader/job-actions";
 import type { Leader } from "../leader/leader";
 import type { Settings } from "../settings";
+import { FencedError } from "../state/store";
 import { addJobRoutes, jsonBody } from "./job-routes";
 import { metrics } from "./metrics";
 import { prometheusMetrics } from "./prometheus";
@@ -78,13 +80,21 @@ function proxyFailed(response: ServerResponse, problem: string): void {
   response.writeHead(500, { "Content-Type": "text/plain; charset=utf-8" }).end(text);
 }
 
+const deposed = (): HttpError => new HttpError(503, "this Chronos is no longer the leader: try again in a moment");
+
 function leaderRouter({ settings, address, leadership, log }: ApiOptions): Router {
   const leaderOf = () => {
     if (leadership.leader) return leadership.leader;
-    throw new HttpError(503, "this Chronos is no longer the leader: try again in a moment");
+    throw deposed();
   };
   const router = new Router({
     onError: errorReply,
+    translate: (error) => {
+      if (error instanceof FencedError) return deposed();
+      if (!isZookeeperError(error)) return undefined;
+      log.error({ error: error.message }, "request failed");
+      return new HttpError(503, `the requested change may or may not have been applied: ${error.message}`);
+    },
     onUnexpectedError: (error, { method, path }) =>
       log.error({ error: (error as Error).message, method, path }, "request failed"),
   });
