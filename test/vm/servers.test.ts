@@ -1,7 +1,8 @@
 import { agentFolder } from "@drover/lib/volumes/copy";
-import { beforeAll, expect, it } from "vitest";
+import { afterEach, beforeAll, expect, it } from "vitest";
 import { readBuildRecord } from "../../components/build-record";
 import { Machines } from "../../plugins/drover/test/machines";
+import { run } from "../cluster/support/cli";
 import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
 import { ensure, until } from "../cluster/support/until";
@@ -74,6 +75,12 @@ beforeAll(async () => {
   configure();
 });
 inSteps(() => cluster?.remove());
+
+// The guests' logs are deleted with them.
+afterEach(async ({ task }) => {
+  if (task.result?.state !== "fail") return;
+  await run("./drover", ["diagnose", cluster.stack], { timeoutSeconds: 900, echo: true });
+});
 
 it("the servers have cgroup v2 and AppArmor, no Docker, and no route out", async () => {
   const facts =
