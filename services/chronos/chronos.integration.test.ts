@@ -184,6 +184,22 @@ it("data in a newer format is rejected by name and left unchanged", async () => 
   await older.process.end("SIGKILL");
 }, 90_000);
 
+it("after a request's write fails, a new term accepts writes and has only the stored jobs", async () => {
+  const client = await cluster.mesos.zookeeper.client({ sessionTimeoutMs: 60_000 });
+  onTestFinished(() => client.close());
+  const leader = await cluster.chronos("/failed-write");
+  await leader.waitUntilReady();
+  const post = async (name: string) =>
+    (await leader.call("POST", "iso8601", { name, command: "true", schedule: "R/2999-01-01T00:00:00Z/P1D" })).status;
+  // Makes the write fail while the session lives.
+  await client.mkdirp("/failed-write/state/runs/J_lost");
+
+  expect(await post("lost")).toBe(503);
+
+  await waitFor("an accepted write", async () => (await post("stored")) === 204, 30_000);
+  expect((await leader.get("jobs")).body).toMatchObject([{ name: "stored" }]);
+}, 90_000);
+
 it("requests need the password, and a job is disabled after its failure limit", async () => {
   const strict = await cluster.chronos("/strict", { disable_after_failures: "1", http_credentials: "user:secret" });
   await waitFor("Chronos", async () => (await strict.get("/ping")).status === 200, 60_000);

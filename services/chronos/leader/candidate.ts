@@ -60,7 +60,7 @@ export class Candidate {
       ...(settings.zk_auth ? { credentials: settings.zk_auth } : {}),
       sessionTimeoutMs: settings.zk_timeout,
     });
-    const store = new Store(zookeeper, `${settings.zk_path}/state`);
+    const store = new Store(zookeeper, `${settings.zk_path}/state`, (error) => this.fail(term, error.message));
     // An instance that cannot read the data stays out of the election, so that one that can is elected.
     await store.assertReadable().catch(async (error: Error) => {
       await zookeeper.close();

@@ -42,10 +42,14 @@ export class Store {
   private readonly writer = randomUUID();
   private last: Promise<void> = Promise.resolve();
 
-  /** @param path the root node, such as `/chronos/state/state` */
+  /**
+   * @param path the root node, such as `/chronos/state/state`
+   * @param onFailure called when a write fails, after which this store rejects all writes
+   */
   constructor(
     private readonly client: ZookeeperClient,
     private readonly path: string,
+    private readonly onFailure: (error: Error) => void = () => {},
   ) {}
 
   /** Writes nothing. @throws UnsupportedFormatError when a newer release wrote the data */
@@ -141,7 +145,7 @@ export class Store {
   private write(operations: MultiOperation[]): Promise<void> {
     // Later writes may depend on a failed one, so they fail too.
     this.last = this.last.then(() => this.multi(operations));
-    this.last.catch(() => {});
+    this.last.catch(this.onFailure);
     return this.last;
   }
 
