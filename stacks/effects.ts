@@ -298,6 +298,7 @@ export const effects: Readonly<Record<string, Effect>> = {
     note: "Values up to 300 change no machine.",
   },
   gateTimeoutSeconds: none,
+  coreHealthCheckSeconds: onCore(...coreServices),
   internalAuth: fixed,
   oidc: onCore("edge"),
   ...all("oidc", ["issuer", "clientId", "clientSecret", "caFile", "scopes"], onCore("edge")),

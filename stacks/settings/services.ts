@@ -163,4 +163,7 @@ export const serviceSettings = {
 
   /** Time that an update waits for a changed core service to become healthy, or for the rest of its quorum. It grows with `readyTimeoutSeconds` above 300. */
   gateTimeoutSeconds: wholeSeconds.min(10, "at least 10").max(3_600, "at most 3600, an hour").default(180),
+
+  /** Interval of Docker's health checks of core services, which `status` reports. Each may take a third of it. Raise it if the checks overload slow machines. */
+  coreHealthCheckSeconds: wholeSeconds.min(10, "at least 10").max(600, "at most 600").default(30),
 };

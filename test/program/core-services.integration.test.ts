@@ -108,6 +108,20 @@ it("an environment overrides limits and images", async () => {
   });
 });
 
+it.each([
+  [undefined, "30s", "10s"],
+  ["100", "1m40s", "34s"],
+  ["180", "3m0s", "1m0s"],
+])("coreHealthCheckSeconds of %s checks every service each %s, for at most %s", async (seconds, interval, timeout) => {
+  const built = await build("local", {
+    ...shipped("local"),
+    ...(seconds && { "drover:coreHealthCheckSeconds": seconds }),
+  });
+  const services = [...containers(built)].filter(([name]) => serviceNames.some((each) => name === `${each}-ops110`));
+  expect(services.length).toBeGreaterThan(8);
+  for (const [, { healthcheck }] of services) expect(healthcheck).toMatchObject({ interval, timeout });
+});
+
 it("an invalid configuration stops the program before it registers anything", async () => {
   await expect(build("local", { ...shipped("local"), "drover:slaves": -1 })).rejects.toThrow(
     "drover:slaves: -1 is invalid; it must be 0 or more",

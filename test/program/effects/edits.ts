@@ -147,6 +147,7 @@ const drafts: Record<string, Draft[]> = {
   "taskLimits.reservedMemoryMb": docker(2048),
   drainTimeoutSeconds: docker(30),
   gateTimeoutSeconds: docker(60),
+  coreHealthCheckSeconds: docker(60),
   maxUnavailable: docker(2),
   purpose: clouds("production"),
   domain: everywhere("shop.example"),

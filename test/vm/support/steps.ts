@@ -5,6 +5,9 @@ import { type CommandResult, run, succeeded } from "../../cluster/support/cli";
 /** The largest `drover:readyTimeoutSeconds`. Emulation needs it. */
 export const readyTimeoutSeconds = "3600";
 
+/** For a core in a guest. At the default interval, the checks can use up two emulated CPUs and starve Marathon. */
+export const coreHealthCheckSeconds = "600";
+
 // The tests' own logins to guests are as slow as Drover's.
 useReadyTimeout(Number(readyTimeoutSeconds));
 
