@@ -299,6 +299,7 @@ export const effects: Readonly<Record<string, Effect>> = {
   },
   gateTimeoutSeconds: none,
   coreHealthCheckSeconds: onCore(...coreServices),
+  sessionTimeoutSeconds: { core: restart("mesos-master", "marathon", "chronos"), slave: restart("mesos-agent") },
   internalAuth: fixed,
   oidc: onCore("edge"),
   ...all("oidc", ["issuer", "clientId", "clientSecret", "caFile", "scopes"], onCore("edge")),

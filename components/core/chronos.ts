@@ -13,11 +13,12 @@ const heapShare = 0.6;
 
 /** Settings that both placements share. */
 export function chronosFlags(environment: Environment): string[] {
-  const { core } = environment;
+  const { core, sessionTimeoutSeconds } = environment;
   const volumeUsers = volumeUsersFlag(environment.volumeUsers);
   return [
     ...["--master", zooKeeperUrl(core, "mesos")],
     ...["--zk_hosts", zooKeeperServers(core)],
+    ...(sessionTimeoutSeconds ? ["--zk_timeout", String(sessionTimeoutSeconds * 1000)] : []),
     ...["--webui_url", publicUrl(environment, "chronos")],
     ...(environment.internalAuth ? ["--confine_tasks"] : []),
     ...(environment.unconfined.jobs.length > 0 ? ["--unconfined", environment.unconfined.jobs.join(",")] : []),

@@ -15,7 +15,7 @@ export function marathon(
   machine: PlannedCore,
   { environment, secretsKeys: { marathon: key } }: CoreContext,
 ): ServiceSpec {
-  const { core, limits, images } = environment;
+  const { core, limits, images, sessionTimeoutSeconds } = environment;
   // Its own machine's first: another one may be down.
   const edgeUrls = [machine, ...core.filter(({ id }) => id !== machine.id)].map(
     ({ address }) => `http://${address}:${edgePort}`,
@@ -29,6 +29,10 @@ export function marathon(
     env: {
       MARATHON_MASTER: zooKeeperUrl(core, "mesos"),
       MARATHON_ZK: zooKeeperUrl(core, "marathon"),
+      ...(sessionTimeoutSeconds && {
+        MARATHON_ZK_SESSION_TIMEOUT: String(sessionTimeoutSeconds * 1000),
+        MARATHON_ZK_TIMEOUT: String(sessionTimeoutSeconds * 1000),
+      }),
       MARATHON_HOSTNAME: machine.address,
       MARATHON_HTTP_ADDRESS: machine.address,
       MARATHON_HTTP_PORT: String(marathonPort),

@@ -32,7 +32,7 @@ export function mesosMaster(machine: PlannedCore, { environment }: CoreContext):
       MESOS_WORK_DIR: workDir,
       MESOS_AGENT_PING_TIMEOUT: `${(slaveTimeoutSeconds * 1000) / agentPings}ms`,
       MESOS_MAX_AGENT_PING_TIMEOUTS: String(agentPings),
-      MESOS_ZK_SESSION_TIMEOUT: mesosSession,
+      MESOS_ZK_SESSION_TIMEOUT: mesosSession(environment),
       MESOS_REGISTRY_FETCH_TIMEOUT: "15secs",
       MESOS_ALLOCATION_INTERVAL: "200ms",
       MESOS_WEBUI_DIR: "/usr/local/lib/mesos/webui",

@@ -7,10 +7,8 @@ export const dataFolder = "/disk/ssd/data";
 /** Where a slave's agent keeps its checkpoint and the tasks' sandboxes. */
 export const agentFolder = `${dataFolder}/mesos-agent`;
 
-/**
- * The ZooKeeper session timeout of masters and agents, which bounds a master failover. Mesos' default is 10 s.
- */
-export const mesosSession = "4secs";
+/** The ZooKeeper session timeout of masters and agents, which bounds a master failover. Mesos's default is 10 s. */
+export const mesosSession = ({ sessionTimeoutSeconds = 4 }: Environment): string => `${sessionTimeoutSeconds}secs`;
 
 /** `zk://address:2181,…/path`. It lists addresses, because a name might resolve to only some members. */
 export function zooKeeperUrl(core: readonly PlannedMachine[], path: string): string {

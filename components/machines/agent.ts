@@ -66,7 +66,7 @@ export function agentPart(
     MESOS_ISOLATION: "posix/cpu,posix/mem",
     MESOS_LAUNCHER_DIR: `${mesosPrograms}/libexec`,
     MESOS_DOCKER: `${mesosPrograms}/libexec/mesos-docker`,
-    MESOS_ZK_SESSION_TIMEOUT: mesosSession,
+    MESOS_ZK_SESSION_TIMEOUT: mesosSession(environment),
     MESOS_REGISTRATION_BACKOFF_FACTOR: "250ms",
     // For the fetcher, which downloads tasks' URIs.
     ...proxyVariables(mirrorsOf(environment)),

@@ -166,4 +166,7 @@ export const serviceSettings = {
 
   /** Interval of Docker's health checks of core services, which `status` reports. Each may take a third of it. Raise it if the checks overload slow machines. */
   coreHealthCheckSeconds: wholeSeconds.min(10, "at least 10").max(600, "at most 600").default(30),
+
+  /** ZooKeeper session timeout of Mesos, Marathon and Chronos. Raise it if they lose their sessions on slow machines, but a failover can take as long. Default: 4 for Mesos, and 10 for the others. */
+  sessionTimeoutSeconds: wholeSeconds.min(10, "at least 10").max(40, "at most 40, ZooKeeper's limit").optional(),
 };

@@ -11,7 +11,7 @@ import { until } from "../cluster/support/until";
 import { environmentFrom, shipped } from "../engine/support/environment";
 import { Checkout } from "../upgrade/support/checkout";
 import { TrustedCertificate } from "../vm/support/registry";
-import { coreHealthCheckSeconds, inSteps, readyTimeoutSeconds } from "../vm/support/steps";
+import { emulatedCore, inSteps } from "../vm/support/steps";
 import { account, inControlPlane } from "./support/control-plane";
 import { numbers, startCloud, zone } from "./support/hypervisor";
 import { type Item, inventory } from "./support/inventory";
@@ -63,8 +63,7 @@ function configuration() {
     "drover:aptMirror": "http://deb.debian.org/debian",
     "drover:monitoring": "false",
     "drover:appRegistry": "false",
-    "drover:readyTimeoutSeconds": readyTimeoutSeconds,
-    "drover:coreHealthCheckSeconds": coreHealthCheckSeconds,
+    ...Object.fromEntries(Object.entries(emulatedCore).map(([key, value]) => [`drover:${key}`, value])),
     "drover:blockVolumes": { postgis: { sizeGb: 1, zone } },
     "drover:openstack": {
       ...Object(production["drover:openstack"]),

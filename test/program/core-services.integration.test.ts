@@ -122,6 +122,17 @@ it.each([
   for (const [, { healthcheck }] of services) expect(healthcheck).toMatchObject({ interval, timeout });
 });
 
+it("sessionTimeoutSeconds sets the ZooKeeper sessions of Mesos, Marathon and Chronos", async () => {
+  const built = await build("local", { ...shipped("local"), "drover:sessionTimeoutSeconds": "40" });
+  const all = containers(built);
+  expect(all.get("mesos-master-ops110")?.envs).toContain("MESOS_ZK_SESSION_TIMEOUT=40secs");
+  expect(configText(built, "slave-000")).toContain("MESOS_ZK_SESSION_TIMEOUT=40secs");
+  expect(all.get("marathon-ops110")?.envs).toEqual(
+    expect.arrayContaining(["MARATHON_ZK_SESSION_TIMEOUT=40000", "MARATHON_ZK_TIMEOUT=40000"]),
+  );
+  expect(all.get("chronos-ops110")?.command?.join(" ")).toContain("--zk_timeout 40000");
+});
+
 it("an invalid configuration stops the program before it registers anything", async () => {
   await expect(build("local", { ...shipped("local"), "drover:slaves": -1 })).rejects.toThrow(
     "drover:slaves: -1 is invalid; it must be 0 or more",

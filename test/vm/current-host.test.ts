@@ -3,7 +3,7 @@ import { Machines, owner } from "../../plugins/drover/test/machines";
 import { holding } from "../cluster/support/task-limits";
 import { ensure, until } from "../cluster/support/until";
 import type { Guest } from "./support/guest";
-import { coreHealthCheckSeconds, inSteps, readyTimeoutSeconds, shown } from "./support/steps";
+import { emulatedCore, inSteps, shown } from "./support/steps";
 import { bootWorkstation, enterCheckout } from "./support/workstation";
 
 // The README's first commands, for the smallest cluster.
@@ -38,7 +38,7 @@ it("the host has cgroup v2, AppArmor, and a current Docker with BuildKit and the
 });
 
 it("`npm run up` fills the image store, and starts a cluster", async () => {
-  for (const [key, value] of Object.entries({ readyTimeoutSeconds, coreHealthCheckSeconds })) {
+  for (const [key, value] of Object.entries(emulatedCore)) {
     await typed(`echo '  drover:${key}: "${value}"' >>stacks/Pulumi.ci.yaml`);
   }
   await typed("npm run up -- ci");

@@ -7,7 +7,7 @@ import type { Task } from "../cluster/support/local";
 import { ExistingServersCluster } from "../cluster/support/own-cluster";
 import { ensure, until } from "../cluster/support/until";
 import { Guest, relayMirror } from "./support/guest";
-import { coreHealthCheckSeconds, inSteps, readyTimeoutSeconds, shown } from "./support/steps";
+import { emulatedCore, inSteps, shown } from "./support/steps";
 
 let cluster: ExistingServersCluster;
 let core: Guest;
@@ -18,7 +18,7 @@ const drover = (command: string, ...words: string[]) => shown("./drover", [comma
 const onBoth = (script: string) => Promise.all([core.run(script), slave.run(script)]);
 const bootIds = () => onBoth("cat /proc/sys/kernel/random/boot_id");
 const configure = (changes: object = {}) =>
-  cluster.configure({ dns: { forwarders: [core.resolver] }, readyTimeoutSeconds, coreHealthCheckSeconds, ...changes });
+  cluster.configure({ dns: { forwarders: [core.resolver] }, ...emulatedCore, ...changes });
 
 /** What a set-up changes, apart from the packages. */
 const traces = `cat /etc/hosts /etc/resolv.conf /etc/nsswitch.conf; readlink /etc/resolv.conf; id drover 2>&1 || true

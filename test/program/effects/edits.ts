@@ -148,6 +148,7 @@ const drafts: Record<string, Draft[]> = {
   drainTimeoutSeconds: docker(30),
   gateTimeoutSeconds: docker(60),
   coreHealthCheckSeconds: docker(60),
+  sessionTimeoutSeconds: docker(40),
   maxUnavailable: docker(2),
   purpose: clouds("production"),
   domain: everywhere("shop.example"),

@@ -5,8 +5,8 @@ import { type CommandResult, run, succeeded } from "../../cluster/support/cli";
 /** The largest `drover:readyTimeoutSeconds`. Emulation needs it. */
 export const readyTimeoutSeconds = "3600";
 
-/** For a core in a guest. At the default interval, the checks can use up two emulated CPUs and starve Marathon. */
-export const coreHealthCheckSeconds = "600";
+/** Settings for a core in a guest, where health checks take a whole CPU and a service can stall for over 20 s. */
+export const emulatedCore = { readyTimeoutSeconds, coreHealthCheckSeconds: "600", sessionTimeoutSeconds: "40" };
 
 // The tests' own logins to guests are as slow as Drover's.
 useReadyTimeout(Number(readyTimeoutSeconds));
