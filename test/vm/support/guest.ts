@@ -12,6 +12,9 @@ const hasKvm = () => existsSync("/dev/kvm") && /\b(vmx|svm)\b/.test(readFileSync
 /** Westmere has no AVX, which is slow to emulate. */
 const processor = () => (hasKvm() ? "-accel kvm -cpu host" : "-accel tcg,thread=multi,tb-size=1024 -cpu Westmere");
 
+/** QEMU flushes its TLB at each context switch, so the default time slice of 1.4 ms makes a busy guest thrash. */
+const longTimeSlice = "w /sys/kernel/debug/sched/base_slice_ns - - - - 20000000";
+
 const relayPort = 3142;
 
 export interface QemuOptions {
@@ -93,11 +96,14 @@ export class Guest {
       "fstab.extra": disks.map(({ label, path }) => `LABEL=${label} ${path} ext4 noatime 0 0\n`).join(""),
       "tmpfiles.extra": `f /home/${owner}/.ssh/authorized_keys 0600 ${owner} ${owner} - ${machines.publicKey}
 f /etc/apt/apt.conf.d/90relay - - - - ${aptRelay(machines)}
+${longTimeSlice}
 ${written.join("")}`,
     };
     return new Guest(machines, number, cloud?.login).start([
       ...(cloud ? [`--volume=${cloud.cdrom}:/cdrom:ro`, `--env=DHCP_OPTIONS=${cloud.dhcpOptions.join(" ")}`] : []),
       ...(hasKvm() ? ["--device=/dev/kvm"] : []),
+      // A busy host otherwise gives a guest with two CPUs no more time than one with one.
+      `--cpu-shares=${1024 * cpus}`,
       `--volume=${root}:/disk:ro`,
       ...disks.map(({ volume, label }) =>
         volume ? `--volume=${volume}:/disks/${label}:ro` : `--tmpfs=/disks/${label}:mode=755`,
