@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { empty, putApp, putGroup } from "@drover/lib/marathon/dry-run";
 import { confinementProblems } from "@drover/lib/marathon/model/confinement";
 import { expect, it } from "vitest";
@@ -36,9 +36,8 @@ it.each<[string, Record<string, unknown>]>([
   ],
 ])("%s uses only its own volumes and needs no host access", (_, definition) => {
   if (definition.name) {
-    const read = definition.parents ? readDependentJob : readScheduledJob;
     const defaults = { cpus: 1, mem: 1, disk: 1, user: "root", confinement };
-    expect(() => read(Buffer.from(JSON.stringify(definition)), defaults)).not.toThrow();
+    expect(() => readJob(definition, defaults)).not.toThrow();
   } else {
     const { specs } = (definition.apps ? putGroup : putApp)(empty, definition);
     expect([...specs.values()].flatMap((spec) => confinementProblems(spec, confinement))).toEqual([]);

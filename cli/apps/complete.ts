@@ -1,14 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
-import { jobSchema } from "@drover/lib/chronos/job-schema";
-import type { Job } from "@drover/lib/chronos/model/job";
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { jobDefaults, jobSchema } from "@drover/lib/chronos/job-schema";
+import { hasParents, type Job } from "@drover/lib/chronos/model/job";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { afterPost } from "@drover/lib/chronos/model/job-update";
 import { listedJobView } from "@drover/lib/chronos/model/job-view";
 import { noActivity } from "@drover/lib/chronos/model/run";
 import { plainMessage } from "@drover/lib/definitions/explain";
 import { withoutState } from "@drover/lib/definitions/exported";
 import type { Fields } from "@drover/lib/definitions/problem";
-import { jobDefaults } from "@drover/lib/definitions/read";
 import { describeDetails, type Workload } from "@drover/lib/definitions/workloads";
 import type { Confinement } from "@drover/lib/framework/confinement";
 import { HttpError } from "@drover/lib/http/reply";
@@ -128,8 +127,7 @@ const predictors: Record<Workload["kind"], Predictor> = {
   },
 
   job({ value }, current, { jobConfinement: confinement }) {
-    const read = hasParents(value) ? readDependentJob : readScheduledJob;
-    const posted = read(Buffer.from(JSON.stringify(value)), { ...jobDefaults, confinement });
+    const posted = readJob(value, { ...jobDefaults, confinement });
     const view = (job: Job): object => withoutState("job", listedJobView(job));
     const parsed = jobSchema(jobDefaults).safeParse(current).data;
     if (!current || !parsed) return { after: view(posted), details: [] };
@@ -140,8 +138,3 @@ const predictors: Record<Workload["kind"], Predictor> = {
     return { before: view(stored), after: view(job), details: [] };
   },
 };
-
-/** Whether a job runs after other jobs rather than on a schedule. */
-export function hasParents({ parents }: Fields): boolean {
-  return Array.isArray(parents) && parents.length > 0;
-}

@@ -1,10 +1,10 @@
+import { routeFor } from "@drover/lib/chronos/model/job";
 import { plainMessage } from "@drover/lib/definitions/explain";
 import { describeDetails, nameOf, type Workload } from "@drover/lib/definitions/workloads";
 import { MarathonError } from "@drover/lib/marathon/error";
 import type { Submission } from "../../operations/workloads/deployer";
 import type { ClusterApi } from "../cluster/api";
 import { deployerFor, reportWhenUp } from "./apply";
-import { hasParents } from "./complete";
 import type { Plan, PlannedChange } from "./plan";
 import { isInstanceCount } from "./versions";
 
@@ -36,7 +36,7 @@ export function submissionsOf(plan: Plan): (Workload & Submission)[] {
 export async function sendJobs(cluster: ClusterApi, plan: Plan): Promise<void> {
   const deployed: Workload[] = submissionsOf(plan);
   for (const job of plan.steps.map(({ workload }) => workload).filter(({ kind }) => kind === "job")) {
-    const path = `/v1/scheduler/${hasParents(job.value) ? "dependency" : "iso8601"}`;
+    const path = `/v1/scheduler/${routeFor(job.value)}`;
     await cluster.request("chronos", path, { method: "POST", body: job.value }).catch((error: Error) => {
       throw explained(error, [job], deployed);
     });

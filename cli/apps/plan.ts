@@ -1,4 +1,5 @@
 import { jobLevels } from "@drover/lib/chronos/job-levels";
+import { hasParents } from "@drover/lib/chronos/model/job";
 import { type Difference, differences, formatDifference } from "@drover/lib/definitions/diff";
 import { warningsIn } from "@drover/lib/definitions/lint/lint";
 import type { Fields } from "@drover/lib/definitions/problem";
@@ -13,7 +14,7 @@ import { volumeWarning } from "../../operations/workloads/volume-changes";
 import type { ClusterApi } from "../cluster/api";
 import { withCurrentSeals } from "../secrets/reseal";
 import { clusterNotes, type Slave } from "./cluster-fit";
-import { hasParents, type MarathonRules, predict } from "./complete";
+import { type MarathonRules, predict } from "./complete";
 import { jobSummaries, tryGet } from "./find";
 
 /** What deploying one workload does. */

@@ -1,3 +1,4 @@
+import { routeFor } from "@drover/lib/chronos/model/job";
 import { poll } from "@drover/lib/poll";
 import type { Definition } from "../../operations/workloads/definition";
 import { Deployer, type Submission } from "../../operations/workloads/deployer";
@@ -25,7 +26,7 @@ async function disableJobs({ chronos }: RestoreTarget, names: readonly string[])
   if (names.length === 0) return;
   for (const job of (await readJobs(chronos)).filter(({ name }) => names.includes(name))) {
     for (const post of withoutOverdueRuns({ ...job, disabled: true }, job, Date.now()).posts) {
-      await callChronos(chronos, "POST", post.parents ? "dependency" : "iso8601", post);
+      await callChronos(chronos, "POST", routeFor(post), post);
     }
     await callChronos(chronos, "DELETE", `task/kill/${job.name}`);
   }
@@ -44,7 +45,7 @@ async function restoreJobs({ chronos }: RestoreTarget, plan: Plan, journal: Jour
   for (const job of [...restored, ...enabled]) {
     const current = live.find(({ name }) => name === job.name);
     for (const post of withoutOverdueRuns(job, current, Date.now()).posts) {
-      await callChronos(chronos, "POST", post.parents ? "dependency" : "iso8601", post);
+      await callChronos(chronos, "POST", routeFor(post), post);
     }
   }
   for (const { name } of removed.flatMap((name) => live.find((job) => job.name === name) ?? [])) {

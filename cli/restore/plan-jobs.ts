@@ -1,8 +1,9 @@
 import { jobLevels } from "@drover/lib/chronos/job-levels";
+import { jobDefaults } from "@drover/lib/chronos/job-schema";
 import { blockVolumesOf } from "@drover/lib/chronos/model/block-volumes";
 import { isCron } from "@drover/lib/chronos/model/cron";
 import { isScheduled, type Job, type ScheduledJob } from "@drover/lib/chronos/model/job";
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { afterPost } from "@drover/lib/chronos/model/job-update";
 import { jobView, listedJobView } from "@drover/lib/chronos/model/job-view";
 import { noActivity } from "@drover/lib/chronos/model/run";
@@ -17,8 +18,6 @@ export interface JobStep extends RestoreStep {
   wanted?: JobDefinition;
 }
 
-const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
-
 /** What Chronos changes as a job runs. */
 const progressFields = ["successCount", "errorCount", "errorsSinceLastSuccess", "lastSuccess", "lastError", "schedule"];
 
@@ -26,8 +25,7 @@ const progressFields = ["successCount", "errorCount", "errorsSinceLastSuccess", 
 function parse(definition: JobDefinition): Job {
   // Chronos lists both `fetch` and `uris`, and accepts only one of them.
   const hasFetch = Array.isArray(definition.fetch) && definition.fetch.length > 0;
-  const body = Buffer.from(JSON.stringify(hasFetch ? { ...definition, uris: [] } : definition));
-  return (definition.parents ? readDependentJob : readScheduledJob)(body, defaults);
+  return readJob(hasFetch ? { ...definition, uris: [] } : definition, jobDefaults);
 }
 
 /** Accepts any time zone, because earlier releases stored jobs with unknown ones. */

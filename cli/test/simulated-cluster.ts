@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { jobDefaults } from "@drover/lib/definitions/read";
+import { jobDefaults } from "@drover/lib/chronos/job-schema";
 import { json } from "@drover/lib/http/reply";
 import { Router } from "@drover/lib/http/router";
 import type { Command } from "commander";

@@ -1,3 +1,4 @@
+import { routeFor } from "@drover/lib/chronos/model/job";
 import { isTransient } from "@drover/lib/marathon/error";
 import type { App } from "@drover/lib/marathon/types";
 import { poll, retry } from "@drover/lib/poll";
@@ -204,6 +205,6 @@ function store(journals: JournalStore, journal: Journal): Promise<void> {
 /** Runs that fall due during the pause are skipped. */
 async function setDisabled(cluster: VolumeCluster, job: JobDefinition, disabled: boolean): Promise<void> {
   for (const body of withoutOverdueRuns({ ...job, disabled }, job, Date.now()).posts) {
-    await chronos(cluster, "POST", body.parents ? "dependency" : "iso8601", body);
+    await chronos(cluster, "POST", routeFor(body), body);
   }
 }

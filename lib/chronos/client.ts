@@ -1,4 +1,5 @@
 import { attemptsOf, type JobStatus, type RunStatus } from "./job-status";
+import { routeFor } from "./model/job";
 import { type JobCounters, type JobRun, type JobSummary, statusFromSummary, whyDropped } from "./summary";
 
 /** Sends a request to Chronos and returns its JSON. The error for a 4xx or 5xx response must have a `status`. */
@@ -105,8 +106,8 @@ export class ChronosClient {
     return withFallback(
       () => this.request(pathOf(disabled ? "job/disable" : "job/enable", name), "POST"),
       async () => {
-        const job = await this.definition(name);
-        await this.request(`${base}/${"parents" in job ? "dependency" : "iso8601"}`, "POST", { ...job, disabled });
+        const job = { ...(await this.definition(name)), disabled };
+        await this.request(`${base}/${routeFor(job)}`, "POST", job);
       },
     );
   }

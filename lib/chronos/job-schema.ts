@@ -101,6 +101,9 @@ export interface JobDefaults {
   confinement?: Confinement;
 }
 
+/** Those of a server without such flags, with which clients validate and compare jobs. */
+export const jobDefaults: JobDefaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
+
 /** A posted definition. Unknown fields are dropped, as upstream does. */
 export function jobSchema(defaults: JobDefaults) {
   const amount = (initial: number) =>

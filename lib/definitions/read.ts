@@ -1,5 +1,5 @@
 import type * as z from "zod";
-import { jobSchema } from "../chronos/job-schema";
+import { jobDefaults, jobSchema } from "../chronos/job-schema";
 import { newAppSchema } from "../marathon/model/app-schema";
 import { groupSchema } from "../marathon/model/group-request";
 import { podSchema } from "../marathon/model/pod-schema";
@@ -29,9 +29,6 @@ export interface Inspection extends DefinitionFile {
   /** The errors of entries that are not in `definitions`, because they are of no supported kind. */
   skipped: Problem[];
 }
-
-/** The defaults do not matter, because only the validation's errors are used. */
-export const jobDefaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
 
 const schemas: Record<Kind, z.ZodType> = {
   app: newAppSchema,

@@ -5,7 +5,7 @@ import { nearest } from "../../nearest";
 import { type JobDefaults, jobSchema, type PostedJob } from "../job-schema";
 import { requirementFailed } from "./bad-request";
 import { cronProblem, isCron } from "./cron";
-import type { DependentJob, ScheduledJob } from "./job";
+import { type DependentJob, hasParents, type Job, type ScheduledJob } from "./job";
 import { earliestStart, parseSchedule, withPaddedStart } from "./schedule";
 import { findZone } from "./time-zone";
 
@@ -20,6 +20,11 @@ const scheduleHint =
 
 /** Upstream's default for a job without a schedule or parents. */
 const defaultSchedule = "R1//PT24H";
+
+/** Reads a job as its route would. @throws HttpError 400 */
+export function readJob(job: object, defaults: JobDefaults): Job {
+  return (hasParents(job) ? readDependentJob : readScheduledJob)(Buffer.from(JSON.stringify(job)), defaults);
+}
 
 /** Reads the body of `POST iso8601`. @throws HttpError 400 */
 export function readScheduledJob(body: Buffer, defaults: JobDefaults): ScheduledJob {

@@ -119,6 +119,15 @@ export function parentsOf(job: Job): readonly string[] {
   return isScheduled(job) ? [] : job.parents;
 }
 
+/** Whether a definition runs after other jobs. One with a schedule may have an empty or null `parents`. */
+export function hasParents(definition: object): boolean {
+  const { parents } = definition as { parents?: unknown };
+  return Array.isArray(parents) && parents.length > 0;
+}
+
+/** The route below `/v1/scheduler` that accepts a definition. */
+export const routeFor = (definition: object): string => (hasParents(definition) ? "dependency" : "iso8601");
+
 export type LastState = "fresh" | "success" | "failure";
 
 /** How the last run ended. */

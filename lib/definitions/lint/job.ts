@@ -1,6 +1,6 @@
-import { jobSchema, type PostedJob } from "../../chronos/job-schema";
+import { jobDefaults, jobSchema, type PostedJob } from "../../chronos/job-schema";
+import { hasParents } from "../../chronos/model/job";
 import { type Note, noteIf } from "../problem";
-import { jobDefaults } from "../read";
 import type { Workload } from "../workloads";
 import { lintTask, listed, type Task } from "./task";
 
@@ -12,14 +12,13 @@ const ownVariables = /^(HOST|MESOS_TASK_ID|CHRONOS_(JOB_(OWNER|NAME|RUN_TIME|RUN
 export function lintJob({ value }: Workload): Note[] {
   const job = schema.safeParse(value).data;
   if (!job) return [];
-  const hasParents = (job.parents ?? []).length > 0;
   const lastIndex = new Map(job.environmentVariables.map(({ name }, index) => [name, index]));
   return [
     ...(["schedule", "scheduleTimeZone"] as const).flatMap((name) =>
-      noteIf(hasParents && job[name], [name], "is ignored, because the job has parents"),
+      noteIf(hasParents(job) && job[name], [name], "is ignored, because the job has parents"),
     ),
     ...noteIf(
-      !hasParents && job.schedule === undefined,
+      !hasParents(job) && job.schedule === undefined,
       ["schedule"],
       'is missing, so the job runs once, right away. If that is intended, write "R1//PT24H"',
     ),

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { jobDefaults } from "@drover/lib/chronos/job-schema";
+import { hasParents, routeFor } from "@drover/lib/chronos/model/job";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { HttpError } from "@drover/lib/http/reply";
 import { type AskChronos, type ChronosPlacement, withChronos } from "@drover/lib/remote/chronos";
 import { resealed } from "@drover/lib/sealed-secret";
@@ -20,12 +22,8 @@ export interface ChronosJobInputs {
   secretsKey?: string;
 }
 
-const defaults = { cpus: 0.1, mem: 128, disk: 256, user: "root" };
-
 /** The fields that Chronos updates itself. */
 const runtimeFields = ["successCount", "errorCount", "lastSuccess", "lastError", "errorsSinceLastSuccess", "schedule"];
-
-const isDependent = ({ parents }: JobDefinition) => parents !== undefined;
 
 /** The job as it is sent to Chronos. */
 const withSecrets = ({ definition, secrets, secretsKey }: ChronosJobInputs) =>
@@ -36,8 +34,7 @@ const withSecrets = ({ definition, secrets, secretsKey }: ChronosJobInputs) =>
  * @throws HttpError 400 when Chronos would reject it
  */
 function complete(definition: JobDefinition): Record<string, unknown> {
-  const read = isDependent(definition) ? readDependentJob : readScheduledJob;
-  return { ...read(Buffer.from(JSON.stringify(definition)), defaults) };
+  return { ...readJob(definition, jobDefaults) };
 }
 
 function failures({ definition, secrets }: ChronosJobInputs): Failure[] {
@@ -55,7 +52,7 @@ const interval = (schedule: unknown) => String(schedule ?? "").replace(/^R\d*\/[
 
 /** As {@link complete}, but accepts any time zone: earlier releases stored jobs with unknown ones. */
 function comparable(job: JobDefinition): Record<string, unknown> {
-  const scheduleTimeZone = isDependent(job) ? "" : (job.scheduleTimeZone ?? "");
+  const scheduleTimeZone = hasParents(job) ? "" : (job.scheduleTimeZone ?? "");
   return { ...complete({ ...job, scheduleTimeZone: "" }), scheduleTimeZone };
 }
 
@@ -85,8 +82,7 @@ async function post(
 ): Promise<object> {
   const definition = withSecrets({ core, placement, ...inputs });
   await withChronos(core, placement, async (askChronos) => {
-    const path = `/v1/scheduler/${isDependent(definition) ? "dependency" : "iso8601"}`;
-    const { status, body } = await askChronos("POST", path, definition);
+    const { status, body } = await askChronos("POST", `/v1/scheduler/${routeFor(definition)}`, definition);
     if (status >= 400) throw new Error(`Chronos rejected the job ${definition.name}: ${body}`);
     if (before && before.name !== definition.name) await remove(askChronos, before, operation);
   });

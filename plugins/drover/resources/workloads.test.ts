@@ -100,3 +100,15 @@ it("a job stored with an unknown time zone can be refreshed", async () => {
   chronosAnswers(200, JSON.stringify({ ...stored.definition, environmentVariables: [] }));
   expect(await chronosJob.read?.(stored)).toEqual(stored);
 });
+
+it.each([[[]], [null]])("a job whose parents are %j runs on its schedule, as with drover deploy", async (parents) => {
+  const scheduled = { ...job, definition: { ...definition, parents, scheduleTimeZone: "Europe/Berlin" } };
+  const body = JSON.stringify({ ...definition, scheduleTimeZone: "Europe/Berlin", environmentVariables: [] });
+  const ask = vi.fn(async () => ({ status: 200, body }));
+  vi.mocked(withChronos).mockImplementation((_core, _placement, work) => work(ask as never));
+
+  expect(chronosJob.check?.(scheduled, scheduled)).toEqual([]);
+  await chronosJob.create(scheduled, quiet);
+  expect(ask).toHaveBeenCalledExactlyOnceWith("POST", "/v1/scheduler/iso8601", expect.anything());
+  expect(await chronosJob.read?.(scheduled)).toEqual(scheduled);
+});

@@ -1,5 +1,5 @@
 import type { RequestListener } from "node:http";
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { jobView } from "@drover/lib/chronos/model/job-view";
 import type { Leadership } from "@drover/lib/framework/leadership";
 import { createLogger } from "@drover/lib/log";
@@ -86,10 +86,7 @@ export class SimulatedChronos {
   }
 
   async post(...jobs: Record<string, unknown>[]): Promise<void> {
-    for (const job of jobs) {
-      const read = "parents" in job ? readDependentJob : readScheduledJob;
-      await this.actions.put(read(Buffer.from(JSON.stringify(job)), defaults));
-    }
+    for (const job of jobs) await this.actions.put(readJob(job, defaults));
   }
 
   /** The response to `GET job/<name>`. */

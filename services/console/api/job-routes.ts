@@ -1,4 +1,5 @@
 import { attemptsOf } from "@drover/lib/chronos/job-status";
+import { routeFor } from "@drover/lib/chronos/model/job";
 import { HttpError, json } from "@drover/lib/http/reply";
 import type { Context, Router } from "@drover/lib/http/router";
 import { jobClient, type ServiceClient } from "../service-client";
@@ -56,9 +57,8 @@ export function addJobRoutes(router: Router, chronos: ServiceClient, history: Ta
     })
     // Creates or replaces a job.
     .on("POST", "/api/jobs", async (context) => {
-      const definition = ((await context.json()) ?? {}) as { parents?: string[] };
-      const kind = definition.parents?.length ? "dependency" : "iso8601";
-      await chronos.json(`${base}/${kind}`, "POST", definition);
+      const definition = ((await context.json()) ?? {}) as object;
+      await chronos.json(`${base}/${routeFor(definition)}`, "POST", definition);
       return done;
     });
 }

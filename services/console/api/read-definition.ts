@@ -1,8 +1,9 @@
-import { readDependentJob, readScheduledJob } from "@drover/lib/chronos/model/job-request";
+import { jobDefaults } from "@drover/lib/chronos/job-schema";
+import { readJob } from "@drover/lib/chronos/model/job-request";
 import { plainMessage } from "@drover/lib/definitions/explain";
 import { linterFor } from "@drover/lib/definitions/lint/lint";
 import { DefinitionError, type Fields, type Note, type Problem } from "@drover/lib/definitions/problem";
-import { jobDefaults, readDefinitions } from "@drover/lib/definitions/read";
+import { readDefinitions } from "@drover/lib/definitions/read";
 import { notesOfDetails, workloadsIn } from "@drover/lib/definitions/workloads";
 import { HttpError } from "@drover/lib/http/reply";
 import type { MarathonClient } from "@drover/lib/marathon/client";
@@ -19,9 +20,8 @@ const rejected = (message: string): ReadResult => ({ errors: [{ message }], warn
 
 /** Validates a job with Chronos's rules. Only Chronos knows whether its parents exist. */
 function checkJob(job: Fields): Note[] {
-  const read = String(job.parents ?? "") === "" ? readScheduledJob : readDependentJob;
   try {
-    read(Buffer.from(JSON.stringify(job)), jobDefaults);
+    readJob(job, jobDefaults);
     return [];
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
