@@ -40,7 +40,10 @@ function complete(definition: JobDefinition): Record<string, unknown> {
 function failures({ definition, secrets }: ChronosJobInputs): Failure[] {
   try {
     complete(withJobVariables(definition, secrets));
-    return [];
+    // Chronos would give such a job its default schedule, and run it at once.
+    const lacksParents = definition.parents !== undefined && !hasParents(definition) && !definition.schedule;
+    const reason = "parents: is empty, and the job has no schedule. Name a parent, or add a schedule";
+    return lacksParents ? [{ property: "definition", reason }] : [];
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     return [{ property: "definition", reason: error.message }];
