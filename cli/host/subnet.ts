@@ -1,5 +1,5 @@
 import { parseSubnet, type Subnet } from "../../stacks/addresses";
-import { exec } from "./exec";
+import { type ExecError, exec } from "./exec";
 
 /** A network on the host's Docker engine. */
 interface UsedNetwork {
@@ -27,7 +27,12 @@ export function overlapping(subnet: Subnet, networks: readonly UsedNetwork[]): U
 export async function checkSubnet(stack: string, subnet: Subnet): Promise<void> {
   const docker = (...args: string[]) => exec("docker", ["network", ...args], { timeoutMs: 10_000 });
   const ids = (await docker("ls", "--quiet", "--filter", "driver=bridge")).trim().split("\n");
-  const lines = await docker("inspect", "-f", "{{.Name}} {{range .IPAM.Config}}{{.Subnet}} {{end}}", ...ids);
+  const format = "{{.Name}} {{range .IPAM.Config}}{{.Subnet}} {{end}}";
+  const lines = await docker("inspect", "-f", format, ...ids).catch((error: ExecError) => {
+    // A network can disappear after it is listed. Docker still prints the others.
+    if (/not found|No such network/.test(error.output)) return error.output;
+    throw error;
+  });
   const networks = lines.split("\n").map((line) => {
     const [name = "", ...subnets] = line.trim().split(" ");
     return { name, subnets };

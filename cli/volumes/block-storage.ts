@@ -117,7 +117,9 @@ export class BlockStorage {
   /** Deletes a volume. The driver refuses one that is in use, and the containers of finished tasks still refer to it. */
   async remove(volume: string): Promise<void> {
     const finished = `docker ps --all --quiet --filter status=exited --filter status=created --filter volume=${shellWord(volume)}`;
-    await this.run(volume, `${finished} | xargs --no-run-if-empty docker rm\n${removal(volume)}`);
+    const removeFinished = `${finished} | xargs --no-run-if-empty docker rm`;
+    // The first attempt fails if Mesos is removing one of them too.
+    await this.run(volume, `${removeFinished} 2>/dev/null || { sleep 2; ${removeFinished}; }\n${removal(volume)}`);
   }
 
   private async discard(copy: string): Promise<void> {

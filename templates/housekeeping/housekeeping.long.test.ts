@@ -108,6 +108,27 @@ rm /usr/local/bin/docker`);
   expect(await run("journalctl -u systemd-journald | grep 'Journal.*max' | tail -1")).toMatch(/max 16(\.0)?M/);
 });
 
+it("removes only unused service files, although a container disappears during the clean-up", async () => {
+  const files = "/var/lib/docker/drover-files";
+  const image = `drover/edge:${"f".repeat(12)}`;
+  await deliver({});
+  await run(`mkdir -p ${files}/{used,unused}/conf
+tar -cT /dev/null | docker import - ${image}
+docker create --volume /etc:/host --volume ${files}/used/conf:/conf ${image} none
+cat >/usr/local/bin/docker <<'END'
+#!/bin/sh
+[ "$1" = ps ] || exec /usr/bin/docker "$@"
+id=$(/usr/bin/docker create ${image} none)
+/usr/bin/docker "$@"
+/usr/bin/docker rm "$id" >/dev/null
+END
+chmod +x /usr/local/bin/docker`);
+  onTestFinished(() => run("rm /usr/local/bin/docker").then(() => {}));
+  await run("systemctl start drover-clean-up");
+  expect(await run(`ls ${files}`)).toBe("used");
+  expect(await run("docker images --format '{{.Repository}}:{{.Tag}}'")).toContain(image);
+});
+
 it("forwards the journal and core services' logs over UDP", async () => {
   const port = await freePort();
   const { received } = await receiver("udp", { host, port });

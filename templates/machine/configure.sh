@@ -419,8 +419,8 @@ commit() {
 tidy() {
   local used folder
   [ ! -e $undo ] && has_line "$here/manifest" "unit docker.service" || return 0
-  used=$(docker ps --all --quiet | xargs -r docker container inspect --format '{{.Config.Image}}{{range .Mounts}}
-{{.Source}}{{end}}')
+  # One request, because a task's container can disappear before a second.
+  used=$(docker ps --all --no-trunc --format '{{.Image}}\n{{.Mounts}}')
   for folder in "$mounted"/*; do
     [[ $used$(listed file) == *"$folder/"* ]] || rm -rf "$folder"
   done
