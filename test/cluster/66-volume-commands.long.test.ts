@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runScript } from "@drover/lib/backup/machine-access";
 import type { ReportedSnapshot, ReportedVolume } from "@drover/lib/volume-report";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { machineAccess } from "../../cli/backup/access";
 import { runningOutputs } from "../../cli/cluster/outputs";
 import { BlockStorage } from "../../cli/volumes/block-storage";
 import { run, succeeded } from "./support/cli";
 import { stack } from "./support/environment";
+import { LocalCluster } from "./support/local";
 
 const folder = mkdtempSync(join(tmpdir(), "drover-volumes-"));
 const drover = async (...words: string[]) => (await succeeded(run("./drover", words))).stdout;
@@ -37,6 +38,10 @@ async function deployOn(slave: string): Promise<void> {
   writeFileSync(join(folder, "app.json"), JSON.stringify(app));
   await drover("deploy", join(folder, "app.json"));
 }
+
+beforeAll(async () => {
+  await LocalCluster.running();
+});
 
 afterAll(async () => {
   rmSync(folder, { recursive: true });
